@@ -19,7 +19,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/// Connects a master's alert channels to the destinations in the catalog. Thread-safe.
+/// Builds the channels (webhook and email) through which a master sends alerts. The destinations
+/// come from the settings stored in the catalog, into which this node's own configuration is
+/// copied. Thread-safe.
 final class AlertChannels {
   private final StoredAlertSettings stored;
   private final NodeId node;
@@ -35,9 +37,7 @@ final class AlertChannels {
     this.lastKnown = configured;
   }
 
-  /// Adds the operations that show and change the destinations.
-  ///
-  /// @param prepare runs before each of them
+  /// Adds the API operations that show and change the alert destinations.
   static void addTo(FrontendService service, StoredAlertSettings stored, Runnable prepare) {
     service
         .handlers()
@@ -90,8 +90,9 @@ final class AlertChannels {
     }
   }
 
-  /// Like [#current], for a machine without a cluster, where no other duty copies the settings. A
-  /// failure to copy them, for example to a full disk, doesn't stop the alerts.
+  /// Like [#current], but first copies this node's alert settings into the catalog, because a
+  /// standalone node has no other background task that does so. A failure to copy them, for example
+  /// because the disk is full, doesn't stop the alerts.
   List<AlertChannel> currentAlone(Clock clock, IdSource ids) {
     try {
       copyFile(_ -> false, clock, ids);

@@ -42,8 +42,9 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A node's running HTTP API and S3 endpoint. It also publishes the [RunningNode] file, through
-/// which commands that use the same home find the API.
+/// A node's running HTTP API and S3 endpoint. It also publishes the [RunningNode] file in the
+/// node's home (data directory), through which command-line clients that use the same home find the
+/// API.
 final class ApiListener implements AutoCloseable, NetworkSwitch.Servers {
   private static final Logger LOG = LoggerFactory.getLogger(ApiListener.class);
 
@@ -56,7 +57,8 @@ final class ApiListener implements AutoCloseable, NetworkSwitch.Servers {
   private final FrontendService access;
   private final Registration signIn;
 
-  /// The address for links while the [NetworkSwitch] is on.
+  /// The host to put in links while network access is enabled with the [NetworkSwitch], or empty
+  /// while it is disabled.
   private volatile Optional<String> networkAddress = Optional.empty();
 
   /// The addresses and settings with which the API listens.

@@ -35,8 +35,9 @@ import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Makes this node a candidate for primary balancer (job scheduler). While the node holds the
-/// lease, it runs the cluster's jobs, with a new [Balancer] for each epoch. Thread-safe.
+/// Makes this node a candidate for primary balancer (job scheduler). The leading master grants a
+/// lease to one candidate at a time, and each new grant has a new epoch number. While this node
+/// holds the lease, it runs the cluster's jobs, with a new [Balancer] for each epoch. Thread-safe.
 final class BalancerRole implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(BalancerRole.class);
 
@@ -67,7 +68,7 @@ final class BalancerRole implements AutoCloseable {
   private final ExecutorService leaseHolder =
       Executors.newSingleThreadExecutor(Thread.ofVirtual().name("millrace-primary").factory());
 
-  /// This node's balancer, once it has taken the jobs over.
+  /// This node's balancer, once it has resumed the previous primary's jobs.
   private volatile Optional<Balancer> running = Optional.empty();
 
   /// @param leader sends a request to the leading master
@@ -93,7 +94,8 @@ final class BalancerRole implements AutoCloseable {
 
   /// Starts the balancer role on this node.
   ///
-  /// @param programs the programs without plug-ins, so that no job can crash a balancer
+  /// @param programs only the built-in programs. Plug-ins are left out so that no job can crash a
+  ///   balancer
   static BalancerRole start(
       NodeContext context, NodeNetwork network, PeerApi api, Programs programs) {
     Membership view = network.membership();
@@ -137,7 +139,7 @@ final class BalancerRole implements AutoCloseable {
                 now.map(Balancer::workerProblems).orElse(List.of())));
       }
     } catch (InterruptedException _) {
-      // Closed.
+      // The role was closed.
     }
   }
 

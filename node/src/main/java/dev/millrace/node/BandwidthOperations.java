@@ -7,7 +7,8 @@ import dev.millrace.cluster.bandwidth.BandwidthMeter;
 import dev.millrace.model.NodeId;
 import dev.millrace.records.Handlers;
 
-/// Connects [NetworkOperations] to the cluster.
+/// Registers the handler for [NetworkOperations], which measures the bandwidth of a network link (a
+/// "line") between two nodes. On a standalone node, the operation fails with UNSUPPORTED.
 final class BandwidthOperations {
   private BandwidthOperations() {}
 

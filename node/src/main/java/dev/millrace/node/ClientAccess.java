@@ -27,8 +27,9 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/// Connects the portable client to a server. It must not refer to any class that only a node needs,
-/// because the client's ZIP doesn't contain them.
+/// The `NodeAccess` of the portable client, a distribution of the command line that can connect to
+/// a server but can't run a node. This class must not refer to any class that only a node needs,
+/// because the client's ZIP doesn't contain those classes.
 final class ClientAccess implements NodeAccess {
   private final Clock clock;
 

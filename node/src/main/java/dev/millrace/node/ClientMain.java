@@ -4,7 +4,8 @@ import dev.millrace.base.Clock;
 import dev.millrace.base.Platform;
 import dev.millrace.cli.CommandLine;
 
-/// The main class of the portable client.
+/// The main class of the portable client, a distribution of the command line that can connect to a
+/// server but can't run a node.
 public final class ClientMain {
   private ClientMain() {}
 

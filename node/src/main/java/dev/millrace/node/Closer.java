@@ -14,7 +14,8 @@ public final class Closer implements AutoCloseable {
   @GuardedBy("this")
   private final Deque<AutoCloseable> parts = new ArrayDeque<>();
 
-  /// Closes `part` before everything that was added earlier.
+  /// Registers `part`, which will be closed before everything that was added earlier, and returns
+  /// it.
   public synchronized <T extends AutoCloseable> T add(T part) {
     parts.push(part);
     return part;

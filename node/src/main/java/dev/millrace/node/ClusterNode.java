@@ -54,8 +54,9 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// A cluster node, which starts and stops roles according to the cluster map. A single thread opens
-/// the node, calls [#step] and closes it.
+/// A cluster node, which starts and stops its roles (such as master, gateway and worker) according
+/// to the cluster map, the leader's list of members and their roles. A single thread opens the
+/// node, calls [#step] whenever the map changes, and closes the node.
 final class ClusterNode implements AutoCloseable {
   private final NodeContext context;
   private final Closer closer;

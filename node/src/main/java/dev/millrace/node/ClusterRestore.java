@@ -25,9 +25,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Runs `millrace catalog restore --cluster` on the home of a stopped master. The other nodes are
-/// running without a leader, so nothing is written or garbage-collected during the restore. See
-/// decision 31.
+/// Runs `millrace catalog restore --cluster` in the data directory of a stopped master. It collects
+/// the catalog copies that are stored on the cluster's nodes, and restores the catalog from them.
+/// The other nodes are running without a leader, so nothing is written or garbage-collected during
+/// the restore. See decision 31.
 final class ClusterRestore {
   private final Home home;
   private final Clock clock;
@@ -40,7 +41,8 @@ final class ClusterRestore {
     this.ids = new IdSource(clock, random);
   }
 
-  /// Restores the catalog, and makes this master its only voter in a new lineage.
+  /// Restores the catalog, and makes this master its only voter. The restored catalog starts a new
+  /// lineage, which distinguishes its history from that of the catalog it replaces.
   CatalogReport run(Optional<Instant> upTo, boolean forced) {
     Path scratch = home.folder().resolve("catalog.collected");
     FolderTree.remove(scratch);

@@ -22,7 +22,8 @@ import org.slf4j.LoggerFactory;
 final class ClusterService {
   private static final Logger LOG = LoggerFactory.getLogger(ClusterService.class);
 
-  /// The pause between steps while the node is not open yet, or a role could not start.
+  /// The pause between attempts to start the node's roles, while the node hasn't connected to the
+  /// leader yet or after a role failed to start.
   private static final Duration PAUSE = Duration.ofMillis(250);
 
   /// How long startup may take before the user is told what the node is waiting for.

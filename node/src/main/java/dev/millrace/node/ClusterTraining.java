@@ -85,7 +85,8 @@ public final class ClusterTraining {
         "mr://training/sample",
         "-o",
         "mr://training/words");
-    // Unlike the cluster's homes, this one is closed, which removes the sandbox's cgroups.
+    // This command uses a separate data directory. Unlike those of the cluster's nodes, it is
+    // closed afterwards, which removes the sandbox's cgroups.
     Main.run(
         "run",
         "--home=" + sample.resolveSibling("sandboxed"),

@@ -9,9 +9,10 @@ import dev.millrace.net.Catalog;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 
-/// Wraps the catalog to count this node's changes, so that the catalog copier can tell whether
-/// anything other than its own commits has changed. At shutdown, `shut` blocks further changes.
-/// Closing this wrapper doesn't close the underlying catalog. Thread-safe.
+/// Wraps the catalog to count this node's changes. The catalog copier, which periodically saves a
+/// copy of the catalog in the store, uses the count to tell whether anything other than its own
+/// commits has changed. At shutdown, `shut` blocks further changes. Closing this wrapper doesn't
+/// close the underlying catalog. Thread-safe.
 final class CountedCatalog implements Catalog {
   private final Catalog catalog;
   private final AtomicLong changes = new AtomicLong();

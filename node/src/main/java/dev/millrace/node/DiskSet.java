@@ -24,8 +24,10 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Opens a home's disks, adds new disks and removes absent ones. See
-/// `docs/design/membership-and-repair.md`.
+/// Opens a node's disks, adds new disks and removes absent ones. A disk is a folder that stores
+/// volumes (groups of chunks). The home (the node's data directory) always has one disk of its own,
+/// and others can be added. A disk is *absent* if the node knows it but can't open it, for example
+/// because it isn't mounted. See `docs/design/membership-and-repair.md`.
 final class DiskSet {
   private static final Logger LOG = LoggerFactory.getLogger(DiskSet.class);
   private static final long SEGMENT_BYTES = 256 * ByteUnits.MIB;

@@ -9,11 +9,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// Converts the states of background tasks into an API response.
+/// Converts the states of duties (recurring background tasks) into an API response.
 final class DutyListing {
   private DutyListing() {}
 
-  /// @param running false for a home that only a command has opened
+  /// Lists the duties of all nodes. A node whose duties are unknown is listed as one entry named
+  /// `*`.
+  ///
+  /// @param running false if no node is running, and a command has opened the data directory
+  ///   itself. Healthy duties are then reported as stopped
   static DutyList of(List<NodeDuties> nodes, boolean running) {
     List<DutyStatus> duties = new ArrayList<>();
     for (NodeDuties node : nodes) {

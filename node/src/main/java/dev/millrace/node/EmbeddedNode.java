@@ -65,7 +65,9 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// A standalone node that runs all roles in this process. It has the same components as a cluster,
-/// connected without a network, and opens no port.
+/// connected without a network, and opens no port. Its data is in the home, which is the node's
+/// data directory. It runs either for a single command, or until it is stopped under `millrace up`,
+/// which also starts its recurring background tasks (duties).
 ///
 /// Closing the node first stops the components that do work, then closes the data that they use,
 /// and finally closes the home.
@@ -103,8 +105,8 @@ public final class EmbeddedNode implements Millrace {
   /// When to resume the jobs that an earlier run of the node left unfinished.
   enum Resume {
     AT_ONCE,
-    /// Jobs continue when someone submits a job or waits for one. A command that only reads runs no
-    /// jobs, so the home's jobs can't harm it.
+    /// Jobs continue only when someone submits a job or waits for one. A command that only reads
+    /// data therefore runs no jobs, and can't be affected by them.
     WHEN_ASKED
   }
 
@@ -171,7 +173,8 @@ public final class EmbeddedNode implements Millrace {
     closer.add(maintenance.start());
     this.jobs = balancer;
     this.records = catalog;
-    // Audit log entries bypass the change counter, or every read would trigger a catalog copy.
+    // Write audit log entries without counting them as catalog changes. Otherwise every command
+    // that only reads would trigger a new backup copy of the catalog.
     this.forCommand = () -> new LocalCommandAccess(this, raft, ids, clock);
     this.backups = closer.add(new MachineBackups(home, raft, store, content, config, ids, duties));
     this.admin =
@@ -214,7 +217,7 @@ public final class EmbeddedNode implements Millrace {
         .orElseGet(config::publicUrl);
   }
 
-  /// A home whose volumes hold chunks must have a catalog. Continuing without it would show an
+  /// Refuses to start if the disks hold chunks but the catalog is missing. Continuing would show an
   /// empty store, and delete the chunks a day later.
   static void refuseLostCatalog(Home home, Disks disks) {
     if (disks.usage().chunks() > 0 && CatalogFolder.isMissingOrEmpty(home.catalog())) {
@@ -225,7 +228,8 @@ public final class EmbeddedNode implements Millrace {
     }
   }
 
-  /// Opens the node of a home in this process, without waiting for the home.
+  /// Opens the node of a home in this process. It doesn't wait if another process is using the
+  /// home.
   ///
   /// @throws dev.millrace.base.MillraceException HOME_IN_USE and the failures of [#over]
   public static EmbeddedNode open(Path home) {
@@ -388,8 +392,8 @@ public final class EmbeddedNode implements Millrace {
     return assembly.newEventSender();
   }
 
-  /// Starts the background tasks that update the ledger, run scheduled backups, and send events and
-  /// alerts. They run until the returned registration is closed.
+  /// Starts the background tasks that count under-replicated files (the ledger), run scheduled
+  /// backups, and send events and alerts. They run until the returned registration is closed.
   Registration startDuties() {
     running = true;
     runtime.keepEnginesWaiting();

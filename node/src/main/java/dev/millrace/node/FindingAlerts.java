@@ -11,7 +11,9 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/// Sends the findings of rules through the alert channels.
+/// Sends findings to the alert channels. A finding is something abnormal that the analysis of a
+/// vital-sign recording detected. Only analyses that were started by a rule (an automation) are
+/// reported.
 final class FindingAlerts {
   private FindingAlerts() {}
 

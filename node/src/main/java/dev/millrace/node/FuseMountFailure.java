@@ -9,8 +9,9 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The reason why the worker's last FUSE mount failed. It is kept in the home, because without a
-/// running node, a job and `health` are separate processes.
+/// The reason why the worker's last FUSE mount failed, which `millrace health` reports. It is saved
+/// in the node's data directory (home), because without a running node, the job and `millrace
+/// health` run in separate processes.
 record FuseMountFailure(Home home) {
   private static final Logger LOG = LoggerFactory.getLogger(FuseMountFailure.class);
   private static final int MAX_CHARS = 500;
@@ -36,6 +37,7 @@ record FuseMountFailure(Home home) {
     }
   }
 
+  /// The file that holds the reason. It exists only while the last mount has failed.
   private Path file() {
     return home.folder().resolve("fuse-refused");
   }

@@ -30,9 +30,10 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/// Finds a cluster's gateways, starting from a home. The node that runs on the home comes first,
-/// followed by the addresses in the home's `gateways` file. If that file doesn't exist, the nodes
-/// of `millrace local` in `local/1…N` are used.
+/// Finds a cluster's gateways for a command, starting from the command's home (Millrace's data
+/// directory). The node that runs on the home comes first, followed by the addresses in the home's
+/// `gateways` file. If that file doesn't exist, the nodes that `millrace local` started in
+/// `local/1…N` are used.
 final class GatewayDiscovery {
   /// The folder that contains the homes created by `millrace local`.
   static final String LOCAL = "local";

@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/// Connects [NetworkOperations#LIST_GATEWAYS] to the cluster's members and the certificates that
-/// they have advertised.
+/// Implements [NetworkOperations#LIST_GATEWAYS], which returns each gateway's HTTPS addresses with
+/// the certificate fingerprint that the gateway has advertised.
 final class GatewayListing {
   private GatewayListing() {}
 

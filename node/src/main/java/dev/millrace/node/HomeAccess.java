@@ -43,8 +43,10 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/// Connects a command to the node of a home. If the home isn't in use, the node is started in this
-/// process. Otherwise the command uses the running node.
+/// Connects a command to the store that its home refers to. The home is Millrace's data directory.
+/// If it holds a login or belongs to a cluster, the command connects to that server or cluster.
+/// Otherwise the command uses the node that is running on the home, or starts one in this process
+/// if the home isn't in use.
 public final class HomeAccess implements NodeAccess {
   private final Clock clock;
 

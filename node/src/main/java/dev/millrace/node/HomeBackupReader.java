@@ -46,11 +46,15 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/// Lets the command line read a backup directly in this process, and restore it into a home.
+/// Lets the command line read a backup directly in this process, without a running node, and
+/// restore it into a home (a node's data directory).
 final class HomeBackupReader implements BackupReader {
 
   private final TargetSecrets source;
   private final Clock clock;
+
+  /// Set if reading files has revealed new damage in the backup: the percentage of the data that
+  /// the store must verify to discover it.
   private Optional<Integer> percentToVerify = Optional.empty();
 
   /// Forwards progress to a listener. Steps that report no byte counts repeat the latest counts.

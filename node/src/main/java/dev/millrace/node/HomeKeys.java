@@ -11,8 +11,9 @@ import java.security.SecureRandom;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// Opens the master keys of a home. They come from the variable `MILLRACE_MASTER_KEYS` when it is
-/// set, and otherwise from the home's own file, which the first start creates.
+/// Opens the master keys of a home (a node's data directory). They come from the variable
+/// `MILLRACE_MASTER_KEYS` when it is set, and otherwise from the home's own file, which the first
+/// start creates.
 public final class HomeKeys {
   /// The environment variable that contains the lines of a key file, separated by commas.
   public static final String VARIABLE = "MILLRACE_MASTER_KEYS";

@@ -17,8 +17,9 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// Opens a home, or finds the node that is running on it. If another command has the home open,
-/// this class waits until either becomes possible. Not thread-safe.
+/// Opens a home (a node's data directory), or finds the node that is running on it. Only one
+/// process can have a home open. If another command has it open, this class waits until the home is
+/// free or a node starts on it. Not thread-safe.
 final class HomeOpener {
   /// The user is only told about waits that last longer than this.
   private static final Duration TOLD_AFTER = Duration.ofSeconds(1);

@@ -9,8 +9,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/// The administrator token of a standalone node, which is stored in a file in its home.
-/// Thread-safe.
+/// The administrator token of a standalone node, which is stored in a file in its data directory
+/// (home). Thread-safe.
 final class HomeToken {
   private final Path file;
   private volatile @Nullable BearerToken token;

@@ -25,9 +25,10 @@ record JobResumeState(Map<String, String> jars, Map<JobId, Entry> jobs) {
   private static final String RESUMED = "resumed";
   private static final String RESTING = "resting";
 
-  /// The state of a job.
+  /// The saved state of one unfinished job.
   ///
-  /// @param tasks the number of recorded tasks
+  /// @param resting whether the node shut down cleanly while the job was unfinished
+  /// @param tasks the number of finished tasks that were recorded
   /// @param ends the number of crashes since the last task was recorded
   record Entry(boolean resting, int tasks, int ends) {}
 
@@ -98,8 +99,8 @@ record JobResumeState(Map<String, String> jars, Map<JobId, Entry> jobs) {
     return new JobResumeState(jars, resting);
   }
 
-  /// Returns whether an instruction came from a different jar at the previous start. An unknown jar
-  /// counts as different.
+  /// Returns whether an instruction (a program provided by a plug-in) came from a different jar at
+  /// the previous start. An unknown jar counts as different.
   boolean isOtherJar(String instruction, String version) {
     return !version.equals(jars.get(instruction));
   }

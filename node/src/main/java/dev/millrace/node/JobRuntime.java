@@ -44,7 +44,9 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/// The resources that a node needs to run jobs: its plug-ins, its sandbox and its task slots.
+/// The resources that a node needs to run jobs: its plug-ins, its sandbox, its task slots, and its
+/// local copies of job tools and environments. It also creates the node's worker and, on a
+/// standalone node, the balancer (job scheduler).
 final class JobRuntime implements AutoCloseable {
 
   private final Home home;
@@ -63,12 +65,13 @@ final class JobRuntime implements AutoCloseable {
   private final Closer maintenance = new Closer();
   private volatile Supplier<List<TaskStatus>> tasks = List::of;
 
-  /// Tests whether a version is still in the store. Until a worker has started, there are no cached
-  /// copies to check.
+  /// Tests whether a file version is still in the store, so that local copies of deleted versions
+  /// can be removed. Until a worker has started, there are no cached copies to check.
   private volatile Predicate<ObjectRef> stored = _ -> false;
 
-  /// The check before an image is kept for the next start. A cluster's worker can't wait for the
-  /// leader while it stops, so it relies on the periodic check after that start.
+  /// Decides at shutdown whether a cached environment image is kept for the next start, by testing
+  /// whether its version is still stored. A cluster's worker can't wait for the leader while it
+  /// stops, so it keeps every image and relies on the periodic check after the next start.
   private volatile Predicate<ObjectRef> storedAtStop = _ -> true;
 
   JobRuntime(Home home, NodeConfig config, IdSource ids, Clock clock) {
@@ -136,6 +139,8 @@ final class JobRuntime implements AutoCloseable {
     return (int) tasks.get().stream().filter(it -> it.slot() > 0 && !it.waitsForRoom()).count();
   }
 
+  /// Returns what this node can offer to jobs: its instructions, and the latest report on its
+  /// sandbox.
   NodeCapabilities capabilities() {
     return new NodeCapabilities(
         plugins.instructions(), () -> sandbox.lastReport().map(guarded::checked));
@@ -144,7 +149,8 @@ final class JobRuntime implements AutoCloseable {
   /// Lets this node's worker report the machine's capabilities and free disk space to the
   /// balancers.
   void advertise(LocalWorker worker, Duties duties) {
-    // Rounded down to a power of two, so that the offer seldom changes.
+    // Free space is rounded down to a power of two, so that the value sent to the balancers seldom
+    // changes.
     worker.advertise(
         capabilities(), () -> Long.highestOneBit(home.folder().toFile().getUsableSpace()));
     maintenance.add(
@@ -174,7 +180,9 @@ final class JobRuntime implements AutoCloseable {
     return guarded;
   }
 
-  /// The balancer of a single machine, and the host of its volunteers.
+  /// The balancer of a standalone node.
+  ///
+  /// @param host the workers that act for volunteers (PCs that contribute spare CPU time)
   record Local(Balancer balancer, ProxyWorkers host) {}
 
   /// Starts a balancer together with a worker on this node. The balancer hasn't resumed any jobs
@@ -224,7 +232,7 @@ final class JobRuntime implements AutoCloseable {
         .withSteps(scratch);
   }
 
-  /// Decides which jobs of an earlier balancer continue.
+  /// Returns the rule that decides which unfinished jobs are resumed after a restart.
   ResumeRule resumeRule() {
     return new UnfinishedJobs(
         home.node(), home.folder().resolve("plugin-jobs"), plugins.versions());

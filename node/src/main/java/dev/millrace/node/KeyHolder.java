@@ -114,9 +114,11 @@ final class KeyHolder {
     return new KeyRotationTask(term.catalog(), keys, () -> shared.rotate(register));
   }
 
-  /// Creates the server that gives workers their job keys during a leader's term.
+  /// Creates the server that gives workers the encryption keys for their jobs, for one term of this
+  /// node as leader.
   ///
-  /// @param primary throws unless the given node is the primary balancer with the given epoch
+  /// @param primary throws unless the given node is the primary balancer (the active job scheduler)
+  ///   with the given epoch
   JobKeyServer jobKeyServer(LeadershipTerm term, ObjLongConsumer<NodeId> primary) {
     var secrets =
         new JobKeyServer.Secrets(
@@ -131,8 +133,8 @@ final class KeyHolder {
         context.duties());
   }
 
-  /// Recovers a version from a catalog that was set aside, by storing it in a bucket of the current
-  /// catalog.
+  /// Recovers a file version that exists only in an old catalog that has been replaced. Its chunks
+  /// are read from whichever nodes still have them, and stored as a new file in `bucket`.
   void storeAgain(StoredVersion version, BucketName bucket) {
     if (ErasedList.hasVersion(catalog, version.id())) {
       return; // The version was erased on purpose.

@@ -11,8 +11,9 @@ import dev.millrace.net.member.MemberProxy;
 import java.nio.file.Path;
 import java.util.function.Function;
 
-/// Connects to a home's node on its data port, using the node's own certificate. This lets the
-/// owner administer a node that has no API, without a token.
+/// Connects to the node that runs on a data directory (home), through its data port and with the
+/// node's own certificate. This lets the directory's owner administer a node that has no API,
+/// without a token.
 final class LocalDataPortClient {
   private LocalDataPortClient() {}
 

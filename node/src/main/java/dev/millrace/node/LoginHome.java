@@ -16,7 +16,9 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 
-/// Checks that logging in to a server won't hide data that is stored in the home.
+/// Prepares a home (Millrace's data directory) for `millrace login`. After a login, commands go to
+/// the remote server instead of the home's own store, so the login is refused if it would hide data
+/// stored in the home.
 final class LoginHome {
   private LoginHome() {}
 

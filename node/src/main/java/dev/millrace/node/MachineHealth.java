@@ -35,8 +35,9 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
-/// Provides the redundancy ledger, health report and alerts of a standalone node, based on its
-/// disks. Thread-safe.
+/// Provides the health report and alerts of a standalone node, based on its disks. This includes
+/// the ledger, which counts the file versions that are short of copies, at risk or lost. It also
+/// provides the node's volume leases, because they depend on which chunks are lost. Thread-safe.
 final class MachineHealth implements AutoCloseable {
 
   private final DiskLosses losses;
@@ -81,8 +82,9 @@ final class MachineHealth implements AutoCloseable {
     return leases;
   }
 
-  /// Makes the ledger take overdue scrubs into account. After a restart the scrubber wants to
-  /// reread each damaged volume, but a volume whose damage was saved doesn't count as overdue.
+  /// Makes the ledger take overdue scrubs (integrity checks) into account. After a restart, the
+  /// scrubber wants to reread every damaged volume. Such a volume doesn't count as overdue if its
+  /// damage was saved before the restart.
   void follow(Scrubber scrubber) {
     overdue = volume -> scrubber.isOverdue(volume) && !losses.remembers(volume);
   }

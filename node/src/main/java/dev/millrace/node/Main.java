@@ -16,7 +16,8 @@ public final class Main {
       ParentWatchdog.hold(Long.parseLong(owner));
     }
     int status = run(args);
-    // Everything is flushed and closed. An orderly exit would first search every jar for a logger.
+    // Everything is already flushed and closed. Use halt, because System.exit would first search
+    // every jar for a logger.
     Runtime.getRuntime().halt(status);
   }
 

@@ -73,10 +73,10 @@ final class MasterRole implements AutoCloseable {
   private final Registration served;
   private final Registration maintenance;
 
-  /// The rotation of the master key, or null while this master does not lead.
+  /// The task that rotates the master key, or null while this master isn't the leader.
   private volatile @Nullable KeyRotationTask rotation;
 
-  /// The controller of the volumes, or null while this master does not lead.
+  /// The controller of the volumes, or null while this master isn't the leader.
   private volatile @Nullable VolumeController controller;
 
   private volatile @Nullable StoreHealth health;
@@ -200,6 +200,8 @@ final class MasterRole implements AutoCloseable {
     context.home().raiseFormat(raft.storedFormat());
   }
 
+  /// Starts everything that only the leader runs, when this master begins a term as leader. Closing
+  /// the result stops it all again.
   private Registration lead(LeadershipTerm begun) {
     Closer parts = new Closer();
     try {
@@ -268,7 +270,8 @@ final class MasterRole implements AutoCloseable {
     }
   }
 
-  /// Starts the leader's duties for members, keys, volumes, monitors and balancers.
+  /// Starts the leader's controllers and background tasks for members, keys, volumes, monitors and
+  /// balancers.
   private LeaderAdmin keepCluster(
       LeadershipTerm term,
       CatalogCopier copier,
@@ -361,7 +364,8 @@ final class MasterRole implements AutoCloseable {
     return Optional.ofNullable(rotation).map(KeyRotationTask::run);
   }
 
-  /// The redundancy ledger and the problems of the store, if this master leads.
+  /// Returns the counts of under-replicated and lost files (the ledger) and the store's problems,
+  /// or empty if this master isn't the leader.
   Optional<LedgerReport> ledger(boolean current) {
     return Optional.ofNullable(controller)
         .flatMap(volumes ->

@@ -11,8 +11,9 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.Set;
 
-/// Runs a monitor until the leader has heard from it, to train the JVM cache for `monitor` and
-/// `local`. A cluster node must be running on `MILLRACE_HOME`.
+/// A training run for the JVM's startup cache, which records the code that `millrace monitor` and
+/// `millrace local` use. It runs a monitor (a supervisor process) until the leader has received its
+/// report. A cluster node must be running on `MILLRACE_HOME`.
 public final class MonitorTraining {
   private MonitorTraining() {}
 

@@ -9,9 +9,12 @@ import dev.millrace.http.Hosts;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/// Connects the operations for network access to the switch and the running API.
+/// Implements the API operations that read and change whether a standalone node can be reached from
+/// other computers.
 ///
+/// @param network turns network access on and off
 /// @param api returns the listener once it has started
+/// @param url returns the node's public URL
 record NetworkAccessHandlers(
     NetworkSwitch network, Supplier<Optional<ApiListener>> api, Supplier<Optional<String>> url) {
 

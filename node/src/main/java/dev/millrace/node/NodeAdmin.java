@@ -23,7 +23,8 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/// The administration of a node, for the owner of its home.
+/// Implements the administration API for a standalone node: its disks, integrity checks, key
+/// rotation and sandbox self-test.
 final class NodeAdmin implements Admin {
   private static final List<String> ROLES =
       List.of("master", "storage", "worker", "balancer", "gateway");
@@ -35,7 +36,7 @@ final class NodeAdmin implements Admin {
   private final int slots;
   private volatile String address = "embedded";
 
-  /// The maintenance tasks that the home's owner can start.
+  /// The maintenance tasks that an administrator can start.
   ///
   /// @param catalogCheck reads and verifies the catalog's tables; throws CORRUPT_CATALOG
   /// @param ledger implements [Admin#ledger]

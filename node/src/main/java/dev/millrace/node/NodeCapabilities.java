@@ -43,7 +43,8 @@ final class NodeCapabilities implements Supplier<Equipment> {
     this.lastReport = lastReport;
   }
 
-  /// Returns the digest that identifies an instruction in jobs and their results.
+  /// Returns the digest that identifies an instruction (a built-in or plug-in program) in jobs and
+  /// their results.
   private static String digest(Instruction instruction) {
     Program program = new Program.Instruction(instruction.info().name(), List.of());
     return ResultKey.program(program, _ -> instruction.semantics()).toString();

@@ -47,16 +47,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Runs a standalone node's maintenance: collecting garbage, deleting orphaned chunks, scrubbing,
-/// copying the catalog and deleting old results. The tasks run on background threads while the node
-/// is up. A final round runs at shutdown, when nothing reads or writes any more, so that a home
-/// that is only opened for short commands is maintained too.
+/// copying the catalog and deleting old results. Each task is a `Duty`, and runs on a background
+/// thread while the node is up. A final round runs at shutdown, when nothing reads or writes any
+/// more, so that a data directory (home) that is only opened for short commands is maintained too.
 final class NodeMaintenance {
   private static final Logger LOG = LoggerFactory.getLogger(NodeMaintenance.class);
 
   /// The parts that need maintenance.
   ///
   /// @param catalog the catalog that all parts of the node share
-  /// @param own the same catalog, for the last round
+  /// @param own direct access to the same catalog, for the final round, after `catalog` has been
+  ///   closed to writers
   /// @param time decides when data expires
   record Parts(
       Home home,
@@ -190,14 +191,14 @@ final class NodeMaintenance {
       finishWrites();
       finishRound(proof, parts.own());
     } catch (MillraceException e) {
-      // The home's time can't be saved. The next round does the remaining work.
+      // The home's time file can't be saved. The next round does the remaining work.
       LOG.warn("event=last-round-failed reason=\"{}\"", e.getMessage());
     }
   }
 
-  /// Finishes pending erasures, and then closes the catalog to writers. Recording the shipped
-  /// folders counts as the same duty, so it is skipped after a failed erasure, which its success
-  /// would hide.
+  /// Finishes pending erasures, and then closes the catalog to writers. The daily listing of the
+  /// folders shipped with jobs is recorded under the same `Duty` as erasures. It is therefore
+  /// skipped after a failed erasure, because its success would hide that failure.
   private void finishWrites() {
     try {
       if (duties.runOnce(Duty.ERASURES, erasures()::step) && parts.time().dailyIsDue()) {

@@ -19,6 +19,9 @@ import java.util.function.Supplier;
 
 /// The probes with which a cluster node checks its own disks, network link and connections. No
 /// method blocks.
+///
+/// @param line checks the speed of the network link
+/// @param fuseRefusal returns the reason why the last FUSE mount failed, if it did
 record NodeProbes(
     ConnectionChecks connections,
     DiskProbe disks,

@@ -21,9 +21,10 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/// Creates the root key, buckets and event targets that the [StartVariables] request. An invalid
-/// value aborts startup. If the store is full or not yet upgraded, the node starts without the
-/// requested item, because only a running node can fix those conditions.
+/// Creates the root key (an administrator's S3 access key), buckets and event targets that the
+/// environment variables of `millrace up` request (see [StartVariables]). An invalid value aborts
+/// startup. If the store is full or not yet upgraded, the node starts without the requested item,
+/// because only a running node can fix those conditions.
 record Provisioning(StartVariables wanted, Terminal terminal) {
   static Provisioning read(Terminal terminal) {
     return new Provisioning(StartVariables.read(terminal.context().environment()), terminal);
@@ -96,6 +97,8 @@ record Provisioning(StartVariables wanted, Terminal terminal) {
     return service.as(Caller.HOME).call(AccessKeyOperations.LIST_ALL, Operation.NONE).keys();
   }
 
+  /// Prints which earlier keys were revoked and which still work, for each user who lost an access
+  /// key when the root key changed.
   private void sayEnded(List<AccessKey> before, List<AccessKey> after) {
     Set<AccessKey> valid = Set.copyOf(after);
     Set<String> users =

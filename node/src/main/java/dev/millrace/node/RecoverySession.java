@@ -36,7 +36,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Opens a home without its catalog, in order to restore, rebuild or roll back the catalog.
+/// Opens a home (a node's data directory) without its catalog (the metadata database), in order to
+/// restore, rebuild or roll back the catalog.
 final class RecoverySession implements AutoCloseable {
   private final Closer closer = new Closer();
   private final Home home;
@@ -66,7 +67,7 @@ final class RecoverySession implements AutoCloseable {
     this.parts = parts(home, disks, keys, clock);
   }
 
-  /// The parts for a restore from these disks.
+  /// Creates the components that a catalog restore from `disks` needs.
   static RecoveryParts parts(Home home, Disks disks, MasterKeys keys, Clock clock) {
     SecureRandom random = new SecureRandom();
     IdSource ids = new IdSource(clock, random);
@@ -89,6 +90,8 @@ final class RecoverySession implements AutoCloseable {
         (catalog, erased) -> RestoredErasures.apply(catalog, erased, keys, ids, clock));
   }
 
+  /// Keeps a restore from bringing back access that was revoked since. Copies the access state from
+  /// the `newest` catalog if there is one, and otherwise suspends access in the restored catalog.
   private static Optional<String> keepRevocations(Catalog next, Optional<Catalog> newest) {
     var access = new RestoredAccess(next, StoredKinds.all());
     return newest.isPresent() ? access.takeFrom(newest.get()) : access.suspend();
@@ -125,6 +128,7 @@ final class RecoverySession implements AutoCloseable {
             .toList());
   }
 
+  /// Returns the named numbers to show in the report of a restore.
   static List<Figure> figures(CatalogRecovery.Restored restored) {
     return List.of(new Figure("changes after the checkpoint", restored.entries()));
   }

@@ -22,7 +22,8 @@ import java.util.Optional;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
 
-/// Connects [ResourceOperations] to the samplers.
+/// Registers the handlers of [ResourceOperations], which report each node's CPU, memory, disk and
+/// network usage.
 final class ResourceListing {
   /// The task slots of each machine, and the architectures for which images can be added.
   private record Workers(Map<NodeId, Integer> slots, List<String> architectures) {}
@@ -50,8 +51,8 @@ final class ResourceListing {
     return seconds;
   }
 
-  /// Builds the load list. Only administrators may see host names, so machines get the anonymous
-  /// names that job pages use.
+  /// Builds the list of machine loads that all users may see. Only administrators may see host
+  /// names, so machines get the anonymous names that job pages use.
   private static ResourceOperations.LoadList load(List<NodeResources> nodes, Workers workers) {
     return new ResourceOperations.LoadList(
         nodes.stream()
@@ -77,7 +78,8 @@ final class ResourceListing {
                   admin.nodes().stream().collect(toMap(NodeInfo::id, NodeInfo::slots)),
                   List.of(Environments.ARCHITECTURE)));
     } catch (MillraceException _) {
-      // Only the leader knows the workers, but the nodes still report their load.
+      // The leader is unavailable, and only it knows the workers. The nodes still report their
+      // load, so show that without the task slots.
       return new Workers(Map.of(), List.of());
     }
   }

@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A node's running S3 endpoint, with the certificates of its API.
+/// A node's running S3 endpoint. It uses the same TLS certificates as the node's HTTP API.
 final class S3Listener implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(S3Listener.class);
 

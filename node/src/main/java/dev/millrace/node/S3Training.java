@@ -22,7 +22,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 
-/// Small puts and gets through S3 on many connections, as a part of [ClusterTraining].
+/// Sends small S3 PUT and GET requests on many connections. It is part of [ClusterTraining], which
+/// runs a typical workload at build time to train the JVM's startup cache.
 final class S3Training {
   private static final int CONNECTIONS = 24;
   private static final Duration TIME = Duration.ofSeconds(15);
@@ -53,7 +54,8 @@ final class S3Training {
         connections.stream().mapToInt(CompletableFuture::join).sum() > 0, "no object was stored");
   }
 
-  /// Returns the number of objects that it has stored and read.
+  /// Stores and reads objects on one connection until the time is up, and returns how many
+  /// succeeded.
   private int load(URI endpoint, String prefix) {
     try (var connections =
         new ConnectionPool(endpoint.getHost(), endpoint.getPort(), Optional.empty())) {

@@ -64,9 +64,10 @@ final class ServiceAssembly {
     return files;
   }
 
-  /// Creates the service, which the caller must close.
+  /// Creates the service layer, which adds accounts and permission checks to `engine`. The caller
+  /// must close it.
   ///
-  /// @param engine serves [#files]
+  /// @param engine the store without permission checks, whose file operations are those of [#files]
   /// @param publicUrl the address at which users reach this node, once it is known
   /// @param shared reads the files of share links
   FrontendService newService(

@@ -32,9 +32,11 @@ import java.util.stream.Stream;
 /// Collects the problems and alerts that concern neither disks nor nodes, such as those of backups,
 /// rules and the clock. It is used by a standalone node and by a cluster's leader. Thread-safe.
 ///
+/// @param doubts finds the files that contain unverified output from a suspended volunteer PC
 /// @param duties returns the background task states of all nodes, without blocking
 /// @param peakMillis returns the latest timestamp that any catalog entry has had
-/// @param format returns the feature format in effect
+/// @param format returns the version of the stored data format, which determines the enabled
+///   features
 record StoreHealth(
     Catalog catalog,
     MasterKeys keys,
@@ -48,7 +50,9 @@ record StoreHealth(
     return Stream.concat(doubts.problems().stream(), otherProblems()).toList();
   }
 
-  /// @param current as for [UnverifiedResultSearch#addTo(LedgerReport, boolean)]
+  /// Returns the ledger (the report on missing copies) with this class's problems added.
+  ///
+  /// @param current whether to wait until the search for unverified volunteer output has finished
   LedgerReport addTo(LedgerReport ledger, boolean current) {
     LedgerReport report = doubts.addTo(ledger, current);
     return new LedgerReport(
@@ -91,10 +95,12 @@ record StoreHealth(
     }
   }
 
-  /// Returns a function that adds the store's alerts to the alerts about disks and nodes.
+  /// Returns a function that computes all active alerts from the alerts that were already sent. It
+  /// adds the store's alerts to those about disks and nodes.
   ///
   /// @param machines computes the active disk and node alerts, given the alerts that were already
-  ///   sent. It must call [#problems] or [#addTo], which find the doubted results
+  ///   sent. It must call [#problems] or [#addTo], because those calls drive the search for
+  ///   unverified volunteer output
   UnaryOperator<Map<String, String>> alerts(UnaryOperator<Map<String, String>> machines) {
     return FeatureAlerts.and(
         catalog,

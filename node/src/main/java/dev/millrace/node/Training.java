@@ -8,8 +8,9 @@ import java.util.stream.Stream;
 /// Trains the JVM's cache of loaded classes and profiles by running typical commands in one
 /// process, as part of building the launcher.
 ///
-/// Usage: `Training SAMPLE`. The commands use the home from the environment, or the node that is
-/// running on it. Results are written to the sample's folder.
+/// Usage: `Training SAMPLE`, where `SAMPLE` is a file to use as input. The commands use the data
+/// directory in `MILLRACE_HOME`, or the node that is running on it. Results are written to the
+/// sample's folder.
 public final class Training {
   static final String USER = "trainee";
 
@@ -20,7 +21,9 @@ public final class Training {
     System.exit(run(args[0]));
   }
 
-  /// @param options are added to every command
+  /// Runs the training commands, and returns the exit status of the first that fails, or 0.
+  ///
+  /// @param options options to add to every command
   static int run(String sample, String... options) {
     String fetched = Path.of(sample).resolveSibling("fetched").toString();
     String packed = Path.of(sample).resolveSibling("packed").toString();

@@ -17,15 +17,17 @@ import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
 
-/// Decides which jobs are resumed after a restart, using the home's `plugin-jobs` file.
+/// Decides which jobs are resumed after a restart. The `plugin-jobs` file in the node's data
+/// directory records the plug-in versions, and the crash count and progress of each resumed job.
 ///
 /// A job isn't resumed if the node crashed twice while running it (out of memory, killed, or a
 /// power cut) and no task was recorded in between, because it might crash the node at every start.
 /// A job that makes progress each time is resumed however often the node crashes. A job whose
 /// plug-in was replaced isn't resumed, because its result would mix the output of two programs.
 ///
-/// Nothing is written when a job starts, so an unfinished job that is missing from the file was
-/// running during a crash. Not thread-safe: the balancer checks one job at a time.
+/// Nothing is written when a job starts, and a normal stop lists the unfinished jobs. An unfinished
+/// job that is missing from the file was therefore running during a crash. Not thread-safe: the
+/// balancer (job scheduler) checks one job at a time.
 final class UnfinishedJobs implements ResumeRule {
   /// The number of crashes without progress after which a job is still resumed.
   private static final int MAX_ABNORMAL_ENDS = 1;
@@ -80,7 +82,7 @@ final class UnfinishedJobs implements ResumeRule {
               Optional.of(node)));
     }
     current = current.withResumed(job.id(), recordedTasks, ends);
-    write(current); // before the job can crash the node
+    write(current); // Save this before the job can crash the node.
     return Optional.empty();
   }
 

@@ -72,7 +72,7 @@ final class UpService {
     sayLast(terminal, home);
   }
 
-  /// `up --detach` waits for this line.
+  /// Prints the last startup message, which `up --detach` waits for.
   private static void sayLast(Terminal terminal, Home home) {
     String hint =
         terminal

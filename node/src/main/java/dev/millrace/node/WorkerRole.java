@@ -12,8 +12,9 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Hosts the workers of a cluster node. Every node responds to the primary balancer, but only a
-/// node with the `worker` role offers its own slots. The node's thread calls [#step] and [#close].
+/// Hosts the workers (task runners) of a cluster node. Every node responds to the primary balancer
+/// (the active job scheduler), but only a node with the `worker` role offers its own task slots.
+/// The node's thread calls [#step] and [#close].
 final class WorkerRole implements AutoCloseable {
   private final JobRuntime runtime;
   private final Duties duties;
@@ -28,7 +29,8 @@ final class WorkerRole implements AutoCloseable {
     this.host = new WorkerHost(context.home().node(), network.procedures(), context.random());
   }
 
-  /// Offers this node's slots as soon as it has the worker role. No command removes that role.
+  /// Starts the local worker if the node has the worker role and the worker isn't running yet. The
+  /// worker is never stopped here, because no command removes that role.
   void step(Set<Role> roles) {
     if (own == null && roles.contains(Role.WORKER)) {
       LocalWorker worker = runtime.worker(data);

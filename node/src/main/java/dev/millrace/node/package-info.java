@@ -1,5 +1,5 @@
-/// The composition root, which opens a home, wires the other modules together and closes them in
-/// order.
+/// The composition root, which opens a home (a node's data directory), wires the other modules
+/// together and closes them in order.
 ///
 /// Start with [Main], which runs the command line with a [HomeAccess]. That class connects a
 /// command to a server, or opens an [EmbeddedNode] in the command's own process. For `millrace up`,

@@ -5,8 +5,8 @@ import java.io.OutputStream;
 import java.util.List;
 
 /// An instruction together with its options, ready to run. A call is either a [Filter] or a
-/// [Summary]. It must be immutable, because Millrace runs it on many pieces at once, each on its
-/// own thread.
+/// [Summary]. Millrace cuts a job's input into *pieces*, and runs the call on many of them at once,
+/// each on its own thread, so a call must be immutable.
 ///
 /// The result must depend only on the options, and on the bytes and labels of the inputs. Millrace
 /// may run a piece again, possibly on another machine, and may reuse a result.

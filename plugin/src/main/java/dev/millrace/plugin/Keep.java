@@ -5,7 +5,8 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Supplier;
 
-/// Holds the objects that are reused between the runs of a rehearsal, one per type.
+/// Implements `Piece.kept` for `Rehearsal`, the test harness for plug-ins. It caches one object per
+/// type, so that it is reused between the pieces of a test run.
 final class Keep implements AutoCloseable {
   private final Map<Class<?>, AutoCloseable> things = new HashMap<>();
 

@@ -6,7 +6,9 @@ import java.io.ByteArrayInputStream;
 import java.io.InputStream;
 import java.util.Arrays;
 
-/// One in-memory input of a `Rehearsal`.
+/// One in-memory input of a `Rehearsal`, the test harness for plug-ins. The harness cuts the
+/// concatenated inputs into *pieces*, and the part of a piece that lies in one input is a
+/// *segment*.
 final class MemoryInput {
   private final int number;
   private final String label;
@@ -50,7 +52,7 @@ final class MemoryInput {
   }
 
   /// Returns the first position at or after `position` that directly follows a line starting with
-  /// `lastLine`.
+  /// `lastLine`. An empty `lastLine` matches every line.
   private int edge(int position, byte[] lastLine) {
     int line = 0;
     for (int at = 0; at < content.length && position > 0; at++) {

@@ -3,7 +3,8 @@ package dev.millrace.plugin;
 import java.util.List;
 import java.util.function.Supplier;
 
-/// One in-memory piece of a `Rehearsal`.
+/// An in-memory portion of a job's input, for `Rehearsal`, the test harness for plug-ins. It is
+/// never cancelled, and discards its log.
 record MemoryPiece(List<Segment> segments, int inputs, Keep keep) implements Piece {
   @Override
   public void check() {}

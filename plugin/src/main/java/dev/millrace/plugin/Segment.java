@@ -2,7 +2,8 @@ package dev.millrace.plugin;
 
 import java.io.InputStream;
 
-/// The part of one input that belongs to a piece. The threading rules of [Piece] apply.
+/// The part of one input file that belongs to a [Piece], the portion of a job's input that one run
+/// of a plug-in processes. The threading rules of [Piece] apply.
 public interface Segment {
   /// The 0-based index of the input in the job.
   int input();

@@ -115,7 +115,8 @@ public final class Batcher<D, T, R> {
     });
   }
 
-  /// Returns how many nanoseconds the batch may wait for more items.
+  /// Starts the batch's brief wait for more items, and returns how many nanoseconds that wait may
+  /// last.
   private synchronized long beginLinger(Batch batch) {
     batch.awaitedItems = linger.items();
     return linger.holds(batch.items.size(), Clock.system().nanoTime()) ? linger.atMostNanos() : 0;

@@ -18,14 +18,15 @@ public interface Clock {
   /// Monotonic nanoseconds since an arbitrary origin.
   long nanoTime();
 
-  /// A lower bound on the true time, for when [#currentMillis] is in doubt after a clock jump. Lock
-  /// expiry and data destruction use this time. See decision 191.
+  /// A lower bound on the true time, for when [#currentMillis] is in doubt after a clock jump.
+  /// Object locks expire and data is permanently deleted by this time, so that neither happens too
+  /// early. See decision 191.
   default long earliestMillis() {
     return currentMillis();
   }
 
-  /// An upper bound on the true time. New data is dated with it, so that the data neither expires
-  /// early nor gets too short a lock.
+  /// An upper bound on the true time. New data is timestamped with it, so that the data doesn't
+  /// expire early and its object lock isn't too short.
   default long latestMillis() {
     return currentMillis();
   }

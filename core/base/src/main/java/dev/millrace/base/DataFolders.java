@@ -10,11 +10,13 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
-/// Recognises the folders in which any Millrace node keeps its data: homes, disks and catalogs.
-/// Users' files must never be read from or written to such a folder. Thread-safe.
+/// Recognises the folders in which any Millrace node keeps its own data: a home (the node's data
+/// directory), a storage disk or a catalog (the metadata database). Users' files must never be read
+/// from or written to such a folder. Thread-safe.
 ///
-/// An instance caches its results for recently seen folders. A download can therefore create a copy
-/// of a data folder without being blocked by the first files of that copy.
+/// An instance caches its results for recently seen folders. This matters when a user downloads a
+/// stored copy of a data folder: the destination is still treated as an ordinary folder after the
+/// copy's marker file has been written to it.
 public final class DataFolders {
   /// The cache size, which exceeds the depth of any path.
   private static final int CACHED_FOLDERS = 4096;
@@ -48,7 +50,8 @@ public final class DataFolders {
         return Optional.of(new Found(folder, marker.kind()));
       }
     }
-    // The home of a machine that only runs commands.
+    // A machine that only uses the command line and runs no node has a home with just a login:
+    // `token` and `gateways`.
     return Files.isRegularFile(folder.resolve("token"))
             && isMarked(folder, new Marker("gateways", "http", "home"))
         ? Optional.of(new Found(folder, "home"))

@@ -52,9 +52,9 @@ public final class EncryptedBlocks {
     }
   }
 
-  /// Fills `target`.
+  /// Fills `target` with the decrypted bytes that start at `offset`.
   ///
-  /// @throws IOException also when a block is damaged
+  /// @throws IOException if the file can't be read or a block is damaged
   public void read(RandomAccessFile file, ByteBuffer target, long offset) throws IOException {
     for (long at = offset; target.hasRemaining(); ) {
       int skip = (int) (at % BLOCK_BYTES);
@@ -94,7 +94,8 @@ public final class EncryptedBlocks {
     write(file, ByteBuffer.allocate(Math.floorMod(-sizeBytes, BLOCK_BYTES)), sizeBytes);
   }
 
-  /// Decrypts the blocks `from` to `end` of the batch that begins at block `first` of the file.
+  /// Reads and decrypts part of a batch of blocks. The batch begins at block `first` of the file,
+  /// and `from` (inclusive) and `end` (exclusive) are positions within the batch.
   private void load(RandomAccessFile file, long first, int from, int end) throws IOException {
     long position = (first + from) * RECORD_BYTES;
     int stored = Math.clamp(file.length() - position, 0, (end - from) * RECORD_BYTES);

@@ -23,7 +23,8 @@ public final class EncryptedTempFile implements Closeable {
 
   private final RandomAccessFile file;
 
-  /// The name to delete on closing. Only Windows needs it, because it can't delete an open file.
+  /// The path to delete when the file is closed. Only Windows needs it, because Windows can't
+  /// delete an open file.
   private final Optional<Path> name;
 
   @GuardedBy("this")
@@ -42,7 +43,7 @@ public final class EncryptedTempFile implements Closeable {
     return Path.of(System.getProperty("java.io.tmpdir"));
   }
 
-  /// Makes an empty file in `folder`, which must exist.
+  /// Creates an empty file in `folder`, which must exist.
   public static EncryptedTempFile create(Path folder) throws IOException {
     Path path = Files.createTempFile(folder, "millrace-", ""); // house: this is the encrypted one
     Optional<Path> name = Platform.of(path).isWindows() ? Optional.of(path) : Optional.empty();
@@ -102,7 +103,8 @@ public final class EncryptedTempFile implements Closeable {
     };
   }
 
-  /// A stream of all bytes, with a position of its own and no buffer. It need not be closed.
+  /// Returns an unbuffered stream that reads the file from the start and keeps its own position. It
+  /// need not be closed.
   public InputStream input() {
     return new BlockInput() {
       private long position;
@@ -125,7 +127,7 @@ public final class EncryptedTempFile implements Closeable {
         Files.deleteIfExists(name.get());
       }
     } catch (IOException _) {
-      // Its bytes are not needed any more.
+      // Ignore the failure, because the contents are no longer needed.
     }
   }
 }

@@ -4,8 +4,8 @@ package dev.millrace.base;
 /// nodes see them. Each frontend maps a code to its own form (exit status, HTTP status, errno) with
 /// one exhaustive `switch` over [Kind] or over the codes.
 ///
-/// The reference page `docs/reference/errors.md` is made from the comments of the codes and their
-/// kinds.
+/// The reference page `docs/reference/errors.md` is generated from the comments on the codes and
+/// their kinds.
 public enum ErrorCode {
   /// An option, parameter or field has an invalid value.
   INVALID_ARGUMENT(1001, Kind.USER),

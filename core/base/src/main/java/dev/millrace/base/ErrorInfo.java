@@ -26,7 +26,8 @@ public record ErrorInfo(String code, Map<String, String> details) {
   /// This detail is `true` if a job has kept its finished tasks for `retry --failed`.
   public static final String RETRY_FAILED = "retryFailed";
 
-  /// Details can come from a worker that Millrace doesn't control, and are stored in the catalog.
+  /// The number and length of details are limited, because they can come from a worker that
+  /// Millrace doesn't control, and are stored in the catalog.
   private static final int MAX_DETAILS = 24;
 
   private static final int MAX_DETAIL_CHARS = 1200;

@@ -5,7 +5,8 @@ import java.util.Optional;
 /// A failure as a value that can be stored and compared: its message for people, and its
 /// [ErrorInfo] for programs.
 ///
-/// @param info absent in records that were written before feature format 13
+/// @param info absent in older records, which were stored before the cluster was upgraded to
+///   version 13 of the data format
 public record ErrorMessage(String text, Optional<ErrorInfo> info) {
   public static ErrorMessage of(MillraceException failure) {
     return of(failure.info(), String.valueOf(failure.getMessage()));

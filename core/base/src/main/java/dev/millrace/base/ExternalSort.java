@@ -24,9 +24,9 @@ import java.util.stream.StreamSupport;
 /// Sorts more items than fit into memory. Items that are equal keep the order in which they were
 /// added. Not thread-safe.
 ///
-/// Up to 10,000 items stay in memory. Each full batch becomes a sorted run in an
-/// [EncryptedTempFile], and 64 runs of one size are merged into one. A failure of a file is
-/// IO_ERROR.
+/// Up to 10,000 items stay in memory. Each full batch is sorted and written to an
+/// [EncryptedTempFile] as a run, and every 64 runs of the same size are merged into one. Errors in
+/// reading or writing these files are thrown as IO_ERROR.
 public final class ExternalSort<T> implements AutoCloseable {
   private static final int BATCH_ITEMS = 10_000;
   private static final int MERGED_RUNS = 64;
@@ -43,7 +43,7 @@ public final class ExternalSort<T> implements AutoCloseable {
   /// been merged.
   private record Run(EncryptedTempFile file, long items, int level) {}
 
-  /// The next item of a source.
+  /// The next item from one of the sorted inputs of a merge, and the index of that input.
   private record Head<T>(T item, int source) {}
 
   private final Comparator<? super T> order;

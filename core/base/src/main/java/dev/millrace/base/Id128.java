@@ -41,8 +41,8 @@ public record Id128(long high, long low) implements Comparable<Id128> {
     return Text.hex(high) + Text.hex(low);
   }
 
-  // The generated methods use method handles, which are slow until the JIT has optimized the
-  // caller.
+  // Written by hand, because a record's generated `equals` and `hashCode` use method handles, which
+  // are slow until the JIT has optimized the caller.
   @Override
   public boolean equals(@Nullable Object other) {
     return other instanceof Id128 id && high == id.high && low == id.low;

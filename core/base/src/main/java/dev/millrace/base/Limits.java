@@ -11,7 +11,8 @@ public final class Limits {
   /// The plaintext size of a chunk, which is the unit of placement.
   public static final int CHUNK_BYTES = (int) (8 * ByteUnits.MIB);
 
-  /// How much plaintext a writer in a cluster sends to one volume before it switches to another.
+  /// How much plaintext a writer in a cluster sends to one volume (a group of chunks that are
+  /// stored on the same nodes) before it switches to another.
   public static final int RUN_BYTES = 8 * CHUNK_BYTES;
 
   /// Objects of up to this size are stored, encrypted, in their catalog record.
@@ -36,8 +37,8 @@ public final class Limits {
     Check.that(INLINE_BYTES <= FRAME_BYTES, "an inline object is one frame");
   }
 
-  /// A worker removes its copy of a stored file once the copy has been unused for a whole period,
-  /// which means within two periods of its last use.
+  /// How often a worker sweeps its local copies of stored files. It removes a copy that was unused
+  /// for a whole period, so a copy is gone within two periods of its last use.
   public static final Duration WORKER_COPIES_PERIOD = Duration.ofMinutes(5);
 
   private Limits() {}

@@ -2,11 +2,15 @@ package dev.millrace.base;
 
 import java.time.Duration;
 
-/// Decides how long a batch waits for more items before it is sent. A batch costs much more than an
-/// item, and writers that were just active are likely to write again. A lone writer never waits,
-/// and no batch waits longer than the previous batch took.
+/// Decides how long a batch of writes waits for more items before it is sent, as in group commit.
+/// Sending a batch costs much more than adding an item, and writers that were just active are
+/// likely to write again. A lone writer never waits, and no batch waits longer than the previous
+/// batch took.
 ///
 /// @param items a batch with at least this many items doesn't wait
+/// @param atMostNanos the longest time that the batch may wait
+/// @param sinceNanos when the previous batch finished. Once `HISTORY_LIFETIME` has passed since
+///   then, batches no longer wait
 public record Linger(int items, long atMostNanos, long sinceNanos) {
   public static final Linger NONE = new Linger(0, 0, 0);
 

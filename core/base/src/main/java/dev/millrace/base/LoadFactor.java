@@ -2,8 +2,9 @@ package dev.millrace.base;
 
 import java.time.Duration;
 
-/// A snapshot of the machine's load. It gives the factor by which timeouts are stretched, and a
-/// *paced* time that runs slower by that factor.
+/// A snapshot of the machine's load, which keeps timeouts from expiring merely because the machine
+/// is overloaded. It gives the factor by which timeouts are lengthened, and a *paced* time that
+/// runs slower by that factor. For example, 8 runnable threads per core give a factor of 2.
 ///
 /// @param runnable the moving average of running and runnable threads per core
 /// @param realNanos the monotonic time of the last sample

@@ -6,9 +6,10 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/// Samples the run queue of this machine for [Clock#stretch] and [Clock#paced] of the system's
-/// clock. Until [#watch] is called, and on systems other than Linux, the machine counts as idle.
-/// Thread-safe. See decision 65.
+/// Samples the length of this machine's CPU run queue, so that the system clock can lengthen
+/// timeouts while the machine is overloaded (see [Clock#stretch] and [Clock#paced]). Until [#watch]
+/// is called, and on systems other than Linux, the machine counts as idle. Thread-safe. See
+/// decision 65.
 public final class MachineLoad {
   private static final Duration PAUSE = Duration.ofMillis(250);
   private static final AtomicBoolean WATCHED = new AtomicBoolean();
@@ -34,7 +35,7 @@ public final class MachineLoad {
     while (processors > 0) {
       loadFactor =
           loadFactor.after(System.nanoTime(), runnable(read("/proc/loadavg")) / processors);
-      // house: the clock needs it, and duties need the clock
+      // house: a background task would need the clock, which depends on this loop
       Waits.uninterrupted(() -> Thread.sleep(PAUSE));
     }
   }

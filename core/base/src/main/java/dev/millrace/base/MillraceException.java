@@ -38,12 +38,12 @@ public final class MillraceException extends RuntimeException {
     return new MillraceException(code, problem + ": " + remedy, problem, null);
   }
 
-  /// Makes a failure with the code INVALID_ARGUMENT.
+  /// Creates an exception with the code INVALID_ARGUMENT.
   public static MillraceException invalid(String message) {
     return new MillraceException(ErrorCode.INVALID_ARGUMENT, message);
   }
 
-  /// Makes a failure with the code INVALID_ARGUMENT and a cause.
+  /// Creates an exception with the code INVALID_ARGUMENT and a cause.
   public static MillraceException invalid(String message, @Nullable Throwable cause) {
     return new MillraceException(ErrorCode.INVALID_ARGUMENT, message, cause);
   }

@@ -6,8 +6,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 
-/// The differences between operating systems that affect the command line and the volunteer. Nodes
-/// run only on Linux and don't need it. Thread-safe.
+/// The differences between operating systems that affect the command line and volunteers (PCs that
+/// lend CPU time to jobs). Nodes run only on Linux and don't need this interface. Thread-safe.
 public sealed interface Platform permits UnixPlatform, WindowsPlatform {
   /// The operating system of this process.
   static Platform current() {
@@ -26,7 +26,8 @@ public sealed interface Platform permits UnixPlatform, WindowsPlatform {
   /// permission bits, and shells don't expand wildcards.
   boolean isWindows();
 
-  /// Explains why no ordinary file can have this name, which is one element of a path.
+  /// Returns the reason why this system doesn't allow an ordinary file to have this name, or empty
+  /// if it does. The name is one element of a path.
   default Optional<String> nameProblem(String name) {
     return Optional.empty();
   }

@@ -53,8 +53,8 @@ public final class ProcessLock implements Closeable {
       if (lock.isPresent()) {
         return lock;
       }
-      // This process has the lock, or `goOn` said to stop waiting.
-      TimeUnit.MILLISECONDS.sleep(TICK_MILLIS); // house: its caller waits for the lock
+      // Another thread of this process holds or awaits the lock, or `goOn` returned false.
+      TimeUnit.MILLISECONDS.sleep(TICK_MILLIS); // house: the caller is waiting for the lock
     }
     return Optional.empty();
   }

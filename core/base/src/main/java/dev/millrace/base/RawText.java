@@ -33,7 +33,7 @@ public final class RawText {
     return out.flip().toString();
   }
 
-  /// The bytes from which `text` was made.
+  /// Returns the original bytes from which `text` was decoded.
   public static byte[] bytes(String text) {
     if (!isIn(text)) {
       return text.getBytes(UTF_8);

@@ -3,12 +3,13 @@ package dev.millrace.base;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// Remembers the read barrier that a catalog query has passed, so that the next query of a
-/// [ReadScope] needs none. Not thread-safe.
+/// Remembers the read barrier that a query of the catalog (the replicated metadata database) has
+/// passed, so that the next query in the same [ReadScope] can skip it. Not thread-safe.
 ///
-/// A master passes a barrier by learning from a quorum which log entry its replica must have
-/// applied. The result holds only for that replica: another one may lag behind what this one has
-/// already returned, so it passes a barrier of its own.
+/// A read barrier prevents stale reads. Before a master responds to a query, it learns from a
+/// quorum which log entry its replica must have applied, and waits for that entry. The result holds
+/// only for that replica. Another replica may lag behind what this one has already returned, so it
+/// must pass its own barrier.
 public final class ReadBarrier {
   /// The outcome of a barrier.
   ///

@@ -7,7 +7,8 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Lets the catalog queries of one request share a [ReadBarrier]. See decision 246.
+/// Lets the catalog queries of one request share a [ReadBarrier]. A read barrier is a round trip to
+/// a quorum of masters, which ensures that the replica being read is up to date. See decision 246.
 ///
 /// The first query in a scope passes a barrier, and later ones read the latest state of the same
 /// replica. The barrier begins after the request has arrived, so every query sees all writes that
@@ -16,10 +17,10 @@ import org.jspecify.annotations.Nullable;
 /// A query must also see any newer write that its request has learned of. The barrier therefore
 /// expires:
 ///
-/// - when this thread may have learned of a write ([#expire]), because it has executed a command,
-///   called another process, paused, or taken a value from a background task;
+/// - when this thread may have learned of a write ([#expire]), because it has executed a catalog
+///   command, called another process, paused, or taken a value from a background task;
 /// - when another thread may pass on such knowledge ([#expireAll]), because it has executed a
-///   command, cleared a cache, or got a response from a different replica;
+///   catalog command, cleared a cache, or got a response from a different replica;
 /// - after [#MAX_AGE].
 ///
 /// A scope belongs to one thread, and other threads don't inherit it. Outside a scope, every query
@@ -32,7 +33,8 @@ public final class ReadScope {
   private static final ScopedValue<AtomicLong> BARRIER_COUNT = ScopedValue.newInstance();
   private static final AtomicLong GENERATION = new AtomicLong();
 
-  /// A barrier, with the time and the generation from just before it began.
+  /// A barrier, with the time and the value of `GENERATION` from just before it began. `expireAll`
+  /// increments that counter, which invalidates the barrier.
   private record Shared(ReadBarrier barrier, long startNanos, long generation) {}
 
   private final Clock clock;
@@ -56,7 +58,8 @@ public final class ReadScope {
         : ScopedValue.where(CURRENT, new ReadScope(clock)).call(work::get);
   }
 
-  /// Runs one catalog query with the barrier that it may use, or else with an empty one.
+  /// Runs one catalog query, passing it the scope's barrier if that is still valid, and otherwise
+  /// an empty one.
   public static <R> R query(Function<ReadBarrier, R> query) {
     ReadScope scope = current().orElseGet(() -> new ReadScope(Clock.system()));
     Shared used =
@@ -76,8 +79,8 @@ public final class ReadScope {
     }
   }
 
-  /// How far the next query of this thread may lag behind the present. A cache must add this to the
-  /// age of what it reads.
+  /// Returns how stale the result of this thread's next query may be. A cache must add this to the
+  /// age of the value that it reads.
   public static long lagNanos() {
     return current()
         .flatMap(scope -> scope.usable().map(it -> scope.clock.nanoTime() - it.startNanos()))

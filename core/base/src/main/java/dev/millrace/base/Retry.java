@@ -30,7 +30,8 @@ public record Retry(int attempts, Duration first, Duration longest, Consumer<Dur
     return new Retry(attempts, Duration.ofMillis(200), Duration.ofSeconds(5), pause);
   }
 
-  /// Returns the first result. Throws the first failure that is not temporary, or the last one.
+  /// Runs `step` until it succeeds, and returns its result. Rethrows a failure that isn't
+  /// temporary, or the last failure once all attempts are used up.
   public <R> R run(Predicate<MillraceException> temporary, Supplier<R> step) {
     long nanos = first.toNanos();
     for (int attempt = 1; ; attempt++) {
@@ -41,7 +42,7 @@ public record Retry(int attempts, Duration first, Duration longest, Consumer<Dur
           throw e;
         }
       }
-      // house: it changes only the length of a pause, which no seed repeats
+      // house: this varies only the length of a pause, which no test seed reproduces
       pause.accept(Duration.ofNanos(nanos / 2 + ThreadLocalRandom.current().nextLong(nanos + 1)));
       nanos = Math.min(2 * nanos, longest.toNanos());
     }

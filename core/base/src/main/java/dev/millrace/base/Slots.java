@@ -1,10 +1,10 @@
 package dev.millrace.base;
 
-/// Computes how many task slots a process can support.
+/// Computes how many task slots a process can support, that is, how many tasks it can run at once.
 ///
-/// A task needs up to 32 MiB of heap for the longest lines, plus its share of the common buffers. A
-/// compressor needs up to 128 MiB outside the heap. The launcher requests 128 MiB of heap per core,
-/// and leaves half of the machine's memory outside the heap.
+/// A task needs up to 32 MiB of heap for the longest input lines, plus its share of the common
+/// buffers. A compressor needs up to 128 MiB outside the heap. The launcher requests 128 MiB of
+/// heap per core, and leaves half of the machine's memory outside the heap.
 ///
 /// @param heapBytes the heap available for objects, which is up to a twelfth less than `-Xmx`
 public record Slots(int processors, long heapBytes) {
@@ -16,7 +16,8 @@ public record Slots(int processors, long heapBytes) {
   /// The `-Xmx` that leaves [#MIN_HEAP_BYTES] for objects.
   private static final int MIN_LIMIT_MIB = 64;
 
-  /// The smallest heap that the launcher gives a node is enough for this many slots.
+  /// The heap is always assumed to fit this many slots, because even the smallest heap that the
+  /// launcher gives a node does.
   private static final int ALWAYS = 2;
 
   public static Slots ofThisProcess() {

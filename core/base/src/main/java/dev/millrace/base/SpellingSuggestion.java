@@ -30,7 +30,8 @@ public final class SpellingSuggestion {
     int bestDistance = 1 + (wanted.length() < SHORT_WORD ? 1 : Math.max(2, wanted.length() / 3));
     for (String word : words) {
       int distance = word.length() > LONGEST_WORD ? bestDistance : distance(wanted, lower(word));
-      // When all letters of the word may be wrong, every word of that length would match.
+      // Require a distance below the word's length. Otherwise a short word would match input that
+      // shares no letter with it.
       if (distance < bestDistance && distance < word.length()) {
         bestDistance = distance;
         best = Optional.of(word);

@@ -6,6 +6,8 @@ enum SystemClock implements Clock {
   INSTANCE,
   PACED;
 
+  /// Returns the wall-clock time. It is the same for both constants: `PACED` differs only in that
+  /// its `nanoTime` slows down while the machine is overloaded (see [MachineLoad]).
   @Override
   public long currentMillis() {
     return System.currentTimeMillis();

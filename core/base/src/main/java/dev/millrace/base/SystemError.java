@@ -93,7 +93,7 @@ public enum SystemError {
     return Local.text(number).orElse("error " + number);
   }
 
-  /// The texts in the language of this process. They are loaded at the first use, because that
+  /// The error messages in this process's language. They are loaded on first use, because loading
   /// takes tens of milliseconds.
   @SuppressWarnings("restricted") // only the C library knows its translations
   private static final class Local {

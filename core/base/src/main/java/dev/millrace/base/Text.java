@@ -19,9 +19,9 @@ public final class Text {
     return HEX.formatHex(bytes);
   }
 
-  /// Makes `text` safe for one line of a terminal or log. Control characters, and bytes that do not
-  /// belong to a character ([RawText]), become `\xNN`. A text of more than 200 characters is cut
-  /// and ends with an ellipsis.
+  /// Makes `text` safe for one line of a terminal or log. Control characters, and bytes that
+  /// weren't valid UTF-8 (see [RawText]), become `\xNN`. Text longer than 200 characters is
+  /// truncated and ends with an ellipsis.
   public static String printable(String text) {
     return printable(text, PRINTABLE_LIMIT);
   }

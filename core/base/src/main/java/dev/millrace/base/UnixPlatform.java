@@ -20,14 +20,16 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/// Linux and macOS. Measurements come from `/proc` where it exists.
+/// The [Platform] for Linux and macOS. CPU and memory measurements come from `/proc` where it
+/// exists.
 final class UnixPlatform implements Platform {
   static final Platform INSTANCE = new UnixPlatform(Path.of("/proc"));
 
   /// `/proc/stat` counts in hundredths of a second (proc(5), USER_HZ).
   private static final long TICK_NANOS = 10_000_000;
 
-  /// The columns user, nice, system, irq and softirq of its first line.
+  /// The columns of the first line of `/proc/stat` that count as busy time: user, nice, system, irq
+  /// and softirq.
   private static final List<Integer> BUSY_COLUMNS = List.of(1, 2, 3, 6, 7);
 
   /// The shortest period over which the JVM is asked for the average CPU load.
@@ -84,7 +86,8 @@ final class UnixPlatform implements Platform {
         .orElseGet(this::sampledCpuUsage);
   }
 
-  /// The JVM reports only the average load since its previous call, so this method adds it up.
+  /// Estimates CPU use where there is no `/proc`. The JVM reports only the machine's average load
+  /// since it was last asked, so this method accumulates those averages into a total CPU time.
   private synchronized CpuUsage sampledCpuUsage() {
     long elapsed = System.nanoTime() - sampledNanos;
     if (elapsed >= SAMPLE_NANOS) {
@@ -104,7 +107,9 @@ final class UnixPlatform implements Platform {
         .orElseGet(UnixPlatform::residentWithoutProc);
   }
 
-  /// Asks macOS. Elsewhere, the memory that the JVM has committed serves as an estimate.
+  /// Returns the resident memory size where there is no `/proc`. macOS reports it through
+  /// `proc_pid_rusage`. On other systems, the memory that the JVM has committed serves as an
+  /// estimate.
   private static long residentWithoutProc() {
     SymbolLookup system = Linker.nativeLinker().defaultLookup();
     try (Arena arena = Arena.ofConfined()) {

@@ -7,9 +7,11 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 
-/// The real time elapsed since an origin, which is unaffected by changes to the wall clock.
+/// The real time elapsed since an origin, such as the machine's boot. Changes to the wall clock
+/// don't affect it. Two readings can be compared only if they have the same origin.
 ///
-/// @param origin a word that identifies the machine's current boot, or failing that, the process
+/// @param origin an id for the machine's current boot, or for this process if the boot id isn't
+///   available
 public record Uptime(String origin, long millis) {
   private static final String PROCESS = "process-" + System.nanoTime();
 
@@ -34,7 +36,7 @@ public record Uptime(String origin, long millis) {
     return last.uptime();
   }
 
-  /// Asks Linux, which also counts the time in which the machine was suspended.
+  /// Reads the uptime from Linux, which includes the time during which the machine was suspended.
   private static Optional<Uptime> read() {
     try {
       double seconds = Double.parseDouble(firstWord("/proc/uptime"));

@@ -25,7 +25,7 @@ public record Url(String scheme, String host, int port, String rest) {
       Pattern.compile(
           "([A-Za-z]+)://(?:\\[([^\\]]*:[^\\]]*)]|(\\w[\\w.-]{0,253}))(?::(\\d{1,5})?)?([/?#].*)?");
 
-  /// Reads a URL with `http` or `https`; absent for any other text.
+  /// Parses an `http` or `https` URL. Returns empty for any other text.
   public static Optional<Url> parse(String text) {
     return parse(text, "http");
   }
@@ -56,9 +56,9 @@ public record Url(String scheme, String host, int port, String rest) {
     return valid ? Optional.of(url) : Optional.empty();
   }
 
-  /// Reads a URL that must have `http` or `https`.
+  /// Converts a [URI], whose scheme must be `http` or `https`.
   ///
-  /// @throws MillraceException INVALID_ARGUMENT, which does not repeat the URL
+  /// @throws MillraceException INVALID_ARGUMENT. The message doesn't quote the URL
   public static Url of(URI url) {
     return parse(url.toString())
         .orElseThrow(() ->
@@ -75,7 +75,8 @@ public record Url(String scheme, String host, int port, String rest) {
     return rest.isEmpty() || rest.equals("/");
   }
 
-  /// Whether the rest is empty, or a path that needs no escapes and has no final slash.
+  /// Whether `rest` is empty, or is a path that needs no percent-encoding and has no trailing
+  /// slash.
   public boolean hasPlainPath() {
     return rest.matches("(/[\\w~-][\\w.~-]*+)*+");
   }
@@ -88,7 +89,7 @@ public record Url(String scheme, String host, int port, String rest) {
         + (port == USUAL_PORTS.getOrDefault(scheme, 0) ? "" : ":" + port);
   }
 
-  /// The whole URL; absent when its rest has a character that must be percent-encoded.
+  /// Returns the whole URL, or empty if `rest` contains a character that must be percent-encoded.
   public Optional<URI> uri() {
     try {
       return Optional.of(new URI(origin() + rest));

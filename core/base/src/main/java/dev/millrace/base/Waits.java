@@ -39,11 +39,11 @@ public final class Waits {
   /// @throws MillraceException INTERRUPTED
   public static void pause(String what, Duration time) {
     try {
-      Thread.sleep(time); // house: nothing tells when another node is ready
+      Thread.sleep(time); // house: no event says when another node is ready
     } catch (InterruptedException e) {
       throw interrupted(what + ": interrupted while waiting: try again", e);
     }
-    ReadScope.expire(); // The caller expects to see what has happened meanwhile.
+    ReadScope.expire(); // The next catalog query must see the writes made during the pause.
   }
 
   /// Sets the interrupt flag of the thread again, and returns INTERRUPTED for the caller to throw.

@@ -28,7 +28,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
-/// 64-bit Windows.
+/// The [Platform] for 64-bit Windows.
 final class WindowsPlatform implements Platform {
   static final Platform INSTANCE = new WindowsPlatform();
 
@@ -49,7 +49,8 @@ final class WindowsPlatform implements Platform {
 
   private static final int MESSAGE_CHARS = 512;
 
-  /// Loaded on first use, so that the file rules can be tested on other systems.
+  /// The Windows system library. It is loaded on first use, so that the outer class's file name
+  /// rules can be tested on other systems.
   private static final class Kernel32 {
     static final SymbolLookup LIBRARY = NativeCall.library("kernel32");
 
@@ -91,8 +92,9 @@ final class WindowsPlatform implements Platform {
         Files.createDirectories(folder), AclEntryFlag.FILE_INHERIT, AclEntryFlag.DIRECTORY_INHERIT);
   }
 
-  /// Replaces the whole access control list. One that is given at creation would be merged with the
-  /// entries inherited from the folder.
+  /// Gives only the file's creator access to it, by replacing the whole access control list. A list
+  /// that was passed when the file was created would be merged with the entries inherited from the
+  /// folder.
   private static void restrict(Path path, AclEntryFlag... flags) throws IOException {
     AclFileAttributeView view = Files.getFileAttributeView(path, AclFileAttributeView.class);
     view.setAcl(
@@ -105,7 +107,8 @@ final class WindowsPlatform implements Platform {
                 .build()));
   }
 
-  /// Files that an elevated process creates belong to the Administrators group, not to its user.
+  /// Returns the user who created a file. This is normally the file's owner, but files that an
+  /// elevated process creates are owned by the Administrators group.
   private static UserPrincipal creator(Path path) throws IOException {
     UserPrincipal owner = Files.getOwner(path);
     if (!(owner instanceof GroupPrincipal)) {

@@ -34,9 +34,9 @@ public interface Access {
   /// each request. It need not be closed.
   Millrace as(Caller caller);
 
-  /// Returns the caller's jobs, for a submission that may be a retry. If this gateway has recently
-  /// seen the same idempotency key from the same caller, `submit` returns the job that was started
-  /// then.
+  /// Returns the caller's [Jobs] API, for a submission that may be a retry. If this gateway has
+  /// recently seen the same idempotency key from the same caller, `submit` returns the job that was
+  /// started then.
   default Jobs idempotentJobs(Caller caller, String key) {
     return as(caller).jobs();
   }

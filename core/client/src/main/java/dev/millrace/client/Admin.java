@@ -11,7 +11,8 @@ import dev.millrace.model.cluster.LedgerReport;
 import java.util.List;
 import java.util.Optional;
 
-/// Administers a node's disks, keys and integrity checks. It is intended for the owner of the home.
+/// Administers a node's disks, keys and integrity checks. It is intended for the owner of the
+/// node's home (its data directory).
 public interface Admin {
   /// Describes the node that handles this call. For all nodes of a cluster, use
   /// [ClusterAdmin#status].
@@ -33,8 +34,9 @@ public interface Admin {
         ErrorCode.UNSUPPORTED, "disks: this node doesn't support removing disks: upgrade the node");
   }
 
-  /// Returns the ledger of a standalone node or a cluster: the counts of versions by their number
-  /// of copies, and any volume or disk problems. Fails with UNSUPPORTED on a node of release 0.2.
+  /// Returns the redundancy report (the ledger) of a standalone node or a cluster: the counts of
+  /// versions by their number of copies, and any volume or disk problems. Fails with UNSUPPORTED on
+  /// a node of release 0.2.
   ///
   /// @param current whether to check the disks first and wait for a fresh count
   default LedgerReport ledger(boolean current) {

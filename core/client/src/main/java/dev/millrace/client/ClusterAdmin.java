@@ -17,11 +17,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/// Administers a cluster on behalf of its owner. The leader handles all calls. On a home that is
-/// not part of a cluster, every call except [#status] fails with PRECONDITION_FAILED. Passing a
-/// node that is not a member fails with INVALID_ARGUMENT.
+/// Administers a cluster on behalf of its owner. The leader of the masters handles all calls. On a
+/// standalone node, every call except [#status] fails with PRECONDITION_FAILED. Passing a node that
+/// is not a member fails with INVALID_ARGUMENT.
 public interface ClusterAdmin {
-  /// Returns the state of the cluster, or nothing on a home that is not a part of a cluster.
+  /// Returns the state of the cluster, or empty on a standalone node.
   Optional<ClusterStatus> status();
 
   /// Creates a join token for new nodes.
@@ -84,12 +84,13 @@ public interface ClusterAdmin {
 
   BalancerStatus balancers();
 
-  /// The monitors that have reported, by machine.
+  /// Returns the status of each machine's monitor, the optional supervisor process that restarts
+  /// nodes. Only monitors that have reported are included.
   List<MonitorStatus> monitors();
 
   /// Finishes an upgrade, allowing the cluster to write the newest formats. Fails with
   /// PRECONDITION_FAILED until all members support them.
   ///
-  /// @return the feature format
+  /// @return the version number of the data format that the cluster now uses
   int finishUpgrade();
 }

@@ -194,7 +194,7 @@ public interface Files {
     return List.of();
   }
 
-  /// Whether [#lost] selects one version.
+  /// Returns whether this version is known to be unreadable. See [#lost].
   default boolean isLost(ObjectRef version) {
     return !lost(List.of(version)).isEmpty();
   }
@@ -223,7 +223,7 @@ public interface Files {
     return open(ref, range);
   }
 
-  /// Writes a part of an object to `sink`, as [OpenObject#writeTo].
+  /// Writes a byte range of an object to `sink`. See [OpenObject#writeTo] for the details.
   ///
   /// @return the version that was read
   default ObjectInfo get(ObjectRef ref, ByteRange range, OutputStream sink) {
@@ -272,9 +272,9 @@ public interface Files {
     });
   }
 
-  /// Adds a delete marker. Fails with NO_SUCH_KEY when there is no such key, or it is deleted
-  /// already. In an unversioned bucket it removes the version for good, and the marker is not
-  /// stored.
+  /// Deletes a key by adding a delete marker. Fails with NO_SUCH_KEY if the key doesn't exist or is
+  /// already deleted. In an unversioned bucket, this removes the version permanently, and the
+  /// returned marker is not stored.
   default DeleteMarker delete(BucketName bucket, ObjectKey key) {
     return delete(bucket, key, Optional.empty());
   }
@@ -321,8 +321,8 @@ public interface Files {
   /// that the caller hasn't seen. A node checks and copies atomically, while the default
   /// implementation takes two steps.
   ///
-  /// @param current the key's newest version or delete marker. Otherwise, the call fails with
-  ///   INPUT_CHANGED
+  /// @param current the id that the caller expects the key's newest version or delete marker to
+  ///   have. If it has another id, the call fails with INPUT_CHANGED
   default ObjectInfo restore(ObjectRef earlier, VersionId current) {
     if (!versions(earlier.bucket(), earlier.key()).getFirst().id().equals(current)) {
       throw NotFoundErrors.changed(earlier.bucket(), earlier.key());

@@ -41,18 +41,20 @@ import java.util.function.Consumer;
 ///     .follow(line -> lines.add(line.text()), () -> true);
 /// ```
 ///
-/// The job never waits for a reader. One that falls more than 64 KiB behind a task misses output,
-/// which [LogLine#skippedBytes] reports.
+/// The job never waits for a reader. A reader that falls more than 64 KiB behind a task misses
+/// output, which [LogLine#skippedBytes] reports.
 public final class JobLogReader {
   private static final Duration POLL = Duration.ofMillis(500);
 
-  /// The runs of a cancelled job have five seconds to exit. This many polls take twice as long.
+  /// How many times to poll after a job is cancelled. Its commands have five seconds to exit, and
+  /// these polls take twice that long.
   private static final int STOPPING_POLLS = 20;
 
   /// Listing a large job's stored logs may take at most `1 / LISTING_SHARE` of the elapsed time.
   private static final int LISTING_SHARE = 10;
 
-  /// Attempt ids start again when a single node restarts, so the id alone is not unique.
+  /// Identifies one attempt's log. Attempt ids start again when a standalone node restarts, so the
+  /// id alone is not unique.
   private record Source(LogName name, Optional<AttemptId> id) {}
 
   private final Jobs jobs;
@@ -77,8 +79,8 @@ public final class JobLogReader {
     poll(true, sink);
   }
 
-  /// Delivers lines as they are written, until the job has ended and its runs have stopped. Fails
-  /// with NO_SUCH_JOB.
+  /// Delivers lines as they are written, until the job has ended and its commands have exited.
+  /// Fails with NO_SUCH_JOB.
   ///
   /// @param proceed called before each wait. Returning false stops following
   public void follow(Consumer<LogLine> sink, BooleanSupplier proceed) {
@@ -143,7 +145,8 @@ public final class JobLogReader {
     return unread;
   }
 
-  /// A log can be replaced or erased after it was listed.
+  /// Delivers the new lines of a stored log. Does nothing if the log was replaced or erased after
+  /// it was listed.
   private void readStored(Listed entry, Consumer<LogLine> sink) {
     var content = new ByteArrayOutputStream();
     Failures.emptyOn(

@@ -47,13 +47,14 @@ public interface Jobs {
   /// @param inputs the inputs in order. An input without a version is pinned to its current version
   /// @param labels the name under which each input appears in the result, one per input
   /// @param outputBucket the bucket in which to publish the result. If it is absent, the result is
-  ///   kept in `.results` for 7 days
+  ///   kept in the system bucket `.results` for 7 days
   /// @param outputKey the result's key. If the result consists of files, this is their prefix, with
   ///   or without a trailing `/`
   /// @param reuse whether an earlier job's result may be reused
   /// @param prefixes inputs that are selected by key prefix, in order
   /// @param owner the account that owns the job. A gateway replaces this with the caller
-  /// @param orphans how an `each` job treats outputs whose inputs no longer exist
+  /// @param orphans how a job with one output per input file (`--each`) treats outputs whose inputs
+  ///   no longer exist
   record JobRequest(
       Program program,
       List<ObjectRef> inputs,
@@ -127,8 +128,9 @@ public interface Jobs {
           Optional.empty());
     }
 
-    /// Returns a copy with another sandbox. The server ignores its level, and grants trust only to
-    /// administrators, so a client can use this only to give up trust.
+    /// Returns a copy with other sandbox settings. The server ignores the requested sandbox level,
+    /// and treats a job as trusted only if an administrator submits it. A client can therefore use
+    /// this only to have its job run as untrusted.
     public JobRequest withSandbox(Optional<JobSandbox> other) {
       return new JobRequest(
           program,
@@ -195,9 +197,10 @@ public interface Jobs {
     }
   }
 
-  /// How an `each` job treats its owner's earlier outputs whose inputs no longer exist. An input
-  /// counts as missing if one of the request's prefixes or local folders would select it, but it is
-  /// not among the inputs. The notes that [#submit] returns list these outputs.
+  /// How a job with one output per input file (`--each`) treats its owner's earlier outputs whose
+  /// inputs no longer exist. An input counts as missing if one of the request's prefixes or local
+  /// folders would select it, but it is not among the inputs. The notes that [#submit] returns list
+  /// these outputs.
   ///
   /// @param prune whether to delete these outputs before the job starts
   /// @param localFolders the real paths of the local folders whose files are inputs, each with a
@@ -234,7 +237,8 @@ public interface Jobs {
   /// Returns the current progress of a job. Fails with NO_SUCH_JOB.
   JobProgress progress(JobId id);
 
-  /// Waits until the job's revision is later than `revision`, or until `atMost` has passed.
+  /// Waits until the job's progress has a revision number greater than `revision`, or until
+  /// `atMost` has passed, and returns the current progress.
   JobProgress await(JobId id, long revision, Duration atMost);
 
   /// Streams the job's result to `sink` in order, as its parts become available. Returns once the
@@ -322,9 +326,9 @@ public interface Jobs {
     return Page.stream(last -> list(filter, last.map(one -> one.job().id()), Limits.PAGE_ENTRIES));
   }
 
-  /// How many jobs there are.
+  /// Counts the jobs in each state.
   ///
-  /// @param owner the id of an account, for its jobs alone
+  /// @param owner the id of the account whose jobs to count, or empty to count all jobs
   default JobCounts count(Optional<String> owner) {
     return JobCounts.count(stream(JobFilter.ofOwner(owner)).map(one -> one.job().state()));
   }

@@ -18,7 +18,8 @@ public record LifecycleRule(
 
   /// The versions to which a rule applies.
   ///
-  /// @param plain whether it was written in the old form, as a prefix without a filter
+  /// @param plain whether the rule was written in S3's older form, with a `Prefix` element instead
+  ///   of a `Filter`
   public record Filter(
       Optional<String> prefix,
       List<BucketRules.Tag> tags,
@@ -36,7 +37,8 @@ public record LifecycleRule(
 
   /// Says when a current version is deleted.
   ///
-  /// @param markers whether a delete marker is removed as soon as no version is below it
+  /// @param markers whether a delete marker is removed as soon as its key has no older versions
+  ///   left
   public record Expiration(
       Optional<Long> days, Optional<Long> dateMillis, Optional<Boolean> markers) {}
 

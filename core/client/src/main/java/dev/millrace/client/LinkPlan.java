@@ -10,7 +10,8 @@ import java.util.Map;
 import java.util.function.Supplier;
 
 /// Tells a share link's visitor how to download a file directly from the storage nodes. It reveals
-/// neither the bucket nor the key.
+/// neither the file's bucket nor its path. Access to each node is granted by a pass, which is a
+/// short-lived token (see `Plans.Pass`).
 ///
 /// @param name the name of the file, or of the ZIP archive for a folder
 /// @param etag empty for a folder, whose size is also unknown
@@ -26,17 +27,18 @@ public record LinkPlan(
     Map<NodeId, Long> cachedBytes,
     long offset,
     List<Chunk> chunks) {
-  /// One chunk of the file. Its key and passes give access to this chunk only.
+  /// One chunk of the file. Its decryption key and its passes give access to this chunk only.
   ///
-  /// @param members the passes for the nodes that have the whole chunk
+  /// @param members the passes for the nodes that store the whole chunk
+  /// @param caches the nodes that have cached parts of the chunk
   public record Chunk(Extent extent, Bytes key, List<Plans.Pass> members, List<Cache> caches) {}
 
-  /// A node with parts of a chunk.
+  /// A node that has cached parts of a chunk.
   ///
-  /// @param firstFrames the first frame of each part
+  /// @param firstFrames the index of the first frame (unit of encryption) of each cached part
   public record Cache(Plans.Pass pass, List<Integer> firstFrames) {}
 
-  /// Reads by a plan from the storage nodes.
+  /// Downloads the chunks that a plan lists from the storage nodes.
   @FunctionalInterface
   public interface Reader {
     /// Writes verified bytes from a position in the file up to [#end]. If the nodes don't deliver,
@@ -56,7 +58,7 @@ public record LinkPlan(
     return etag.isEmpty();
   }
 
-  /// Where its last chunk ends in the file.
+  /// Returns the file offset at which this plan's last chunk ends.
   public long end() {
     return offset + chunks.stream().mapToLong(chunk -> chunk.extent().lengthBytes()).sum();
   }

@@ -10,12 +10,14 @@ import java.nio.charset.CodingErrorAction;
 import java.util.Objects;
 import java.util.function.Consumer;
 
-/// Turns ranges of one attempt's log into lines. The ranges may overlap or leave gaps, and no byte
-/// is delivered twice. Not thread-safe.
+/// Turns byte ranges of one task attempt's log into lines. The ranges may overlap or leave gaps,
+/// and no byte is delivered twice. Not thread-safe.
 ///
-/// It stores only a position. An unfinished line stays unread, so the next range contains it again.
+/// The cursor stores only a position. An unfinished line stays unread, so the next range contains
+/// it again.
 final class LogCursor {
-  /// An unfinished line, such as `Aligning...`, is delivered when it was seen this many times.
+  /// A line without a terminator, such as `Aligning...`, is delivered anyway once this many reads
+  /// have found it unfinished.
   private static final int UNFINISHED_READS = 4;
 
   private static final int MAX_CHARACTER_BYTES = 4;
@@ -72,7 +74,8 @@ final class LogCursor {
     }
   }
 
-  /// A carriage return ends a line too, because progress bars never write a line feed.
+  /// Returns the index of the next line terminator, or `limit` if there is none. A carriage return
+  /// ends a line too, because progress bars never write a line feed.
   private static int lineEnd(byte[] bytes, int start, int limit) {
     int end = start;
     while (end < limit && bytes[end] != '\n' && bytes[end] != '\r') {
@@ -81,7 +84,7 @@ final class LogCursor {
     return end;
   }
 
-  /// The end of the bytes, without an incomplete UTF-8 character.
+  /// Returns the length of `bytes`, excluding an incomplete UTF-8 character at the end.
   private static int characterEnd(byte[] bytes, int start) {
     var tail = ByteBuffer.wrap(bytes).position(Math.max(start, bytes.length - MAX_CHARACTER_BYTES));
     UTF_8

@@ -63,8 +63,9 @@ public interface Millrace extends AutoCloseable {
     return progress;
   }
 
-  /// Whether share links or analyses may refer to a file or folder. Returns false if there are
-  /// none, or the node can't tell. Unlike [#call], this adds nothing to a command's startup time.
+  /// Whether share links or analyses may refer to a file or folder. Returns false if none do, or if
+  /// the node can't tell. This is a separate method because using [#call] would add to a CLI
+  /// command's startup time.
   default boolean mayHaveUses(KeyScope scope) {
     return false;
   }

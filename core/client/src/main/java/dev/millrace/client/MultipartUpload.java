@@ -38,8 +38,9 @@ public interface MultipartUpload {
   /// Commits the concatenation of the given parts as a version, and frees the other parts. No data
   /// is copied. If this fails, the upload remains open.
   ///
-  /// @param check receives the requested parts that exist, in the order of `numbers`. It must throw
-  ///   if any is missing
+  /// @param check validates the parts and returns their combined ETag and checksum. It receives
+  ///   those of the requested parts that exist, in the order of `numbers`, and must throw if any is
+  ///   missing
   ObjectInfo complete(
       List<Integer> numbers, Function<List<Part>, Whole> check, ObjectCondition condition);
 

@@ -19,7 +19,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/// The [ClusterAdmin] of a home that is not a part of a cluster.
+/// The [ClusterAdmin] of a standalone node, which is not part of a cluster. Every call except
+/// `status` fails.
 public final class NoCluster implements ClusterAdmin {
   /// The failure of every call that needs a cluster.
   public static MillraceException refusal() {

@@ -41,7 +41,8 @@ public interface ObjectStore {
 
   /// A version to be stored.
   ///
-  /// @param details if a customer key is given, the store sets their encryption
+  /// @param details the version's S3 attributes. If a customer key is given, the store fills in
+  ///   their encryption settings
   record NewObject(
       BucketName bucket,
       ObjectKey key,
@@ -78,8 +79,8 @@ public interface ObjectStore {
   /// Stores a version in one commit. Fails as [ObjectCommand.Put] and [Files#put] do.
   ObjectInfo put(NewObject object, Body body, ObjectCondition condition);
 
-  /// Stores a version with the bytes, ETag, checksum and parts of `source`, by reference. Neither
-  /// may have a customer's key.
+  /// Stores a version that shares the content, ETag, checksum and parts of `source`, without
+  /// copying data. Neither the source nor the new version may use a customer key.
   ObjectInfo copy(ObjectRef source, NewObject object, ObjectCondition condition);
 
   /// A version or delete marker, whose bytes can be read without a further query.
@@ -109,7 +110,8 @@ public interface ObjectStore {
   /// Changes the tags, the ACL or the lock of a version, as [ObjectCommand.Amend] describes.
   ObjectInfo amend(ObjectRef ref, Amendment amendment);
 
-  /// Begins a multipart upload. The checksum of `object` names the algorithm of its parts.
+  /// Begins a multipart upload. The checksum in the details of `object` selects the checksum
+  /// algorithm for the upload's parts.
   MultipartUpload begin(NewObject object);
 
   /// Finds an unfinished upload. Fails with NO_SUCH_BUCKET, or with NO_SUCH_RECORD when this key
@@ -121,9 +123,10 @@ public interface ObjectStore {
   /// @param acl as in [ObjectDetails]
   record ListedUpload(ObjectKey key, VersionId id, long createdMillis, String acl) {}
 
-  /// The unfinished uploads of keys with a prefix, by key and then by age.
+  /// Lists the unfinished uploads whose keys start with `prefix`, ordered by key and then by age.
   ///
-  /// @param after without a version, the page begins after all uploads of its key
+  /// @param after where the previous page ended. If the cursor has no version, the page begins
+  ///   after all uploads of the cursor's key
   Page<ListedUpload> uploads(
       BucketName bucket, String prefix, Optional<ListRequest.Cursor> after, int limit);
 }

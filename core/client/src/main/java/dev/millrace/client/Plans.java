@@ -18,8 +18,8 @@ import java.util.Map;
 import java.util.Set;
 
 /// Lets a caller transfer chunks directly to and from the storage nodes, bypassing the gateway. The
-/// caller receives the data key of one version, but never a master key. Thread-safe. See decision
-/// 28.
+/// gateway issues a *plan*, which tells the caller which nodes to use and holds the data key of one
+/// version, but never a master key. Thread-safe. See decision 28.
 ///
 /// [#read] and [#write] fail with UNSUPPORTED if the storage nodes serve only cluster members. A
 /// write plan is known only to the gateway that created it, and using it on another gateway fails
@@ -32,7 +32,8 @@ public interface Plans {
   /// @param proof the key that authenticates requests made with the token
   record Pass(NodeId node, Endpoint address, boolean silent, Bytes token, Bytes proof) {}
 
-  /// The members of a volume.
+  /// The storage nodes that hold a volume (a group of chunks that are stored together), with a pass
+  /// for each node.
   record Holders(VolumeId volume, long epoch, List<Pass> passes) {}
 
   /// All that is needed to read a version.

@@ -16,7 +16,7 @@ import java.util.function.Function;
 
 /// Serves share links to anyone who has one. Errors never reveal a bucket or a key. Thread-safe.
 public interface PublicLinks {
-  /// The path of a link is this, followed by its token.
+  /// The URL path prefix of share links. The link's token follows it.
   String PATH = "/s/";
 
   /// The person who uses a link.
@@ -31,7 +31,8 @@ public interface PublicLinks {
   ///   has no download to resume; UNAUTHENTICATED without the right password; TOO_MANY_REQUESTS
   OpenLink open(String token, Visitor visitor);
 
-  /// Opens what was shared with the caller's account. Fails with NO_SUCH_RECORD for any other link.
+  /// Opens a share that was addressed to the caller's account, rather than to anyone with the link.
+  /// Fails with NO_SUCH_RECORD for any other share.
   default OpenLink openReceived(Caller caller, String id) {
     throw new MillraceException(ErrorCode.UNSUPPORTED, "share: not served here: ask a gateway");
   }
@@ -41,7 +42,8 @@ public interface PublicLinks {
     /// The metadata field that stores the sender's name, URL-encoded.
     String SENDER = "millrace-sender";
 
-    /// The limits of the link, or those of a quota where these are lower.
+    /// Returns how much may still be uploaded: the link's own limits, or a quota's limits where
+    /// those are lower.
     LinkOperations.Allowance allowance();
 
     /// Fails as [#add] would if there is not enough space, and notifies the link's owner.
@@ -69,9 +71,10 @@ public interface PublicLinks {
 
   /// The information that a link shows to visitors.
   ///
-  /// @param sharedBy the creator's account name, or absent if the link was created with the home's
+  /// @param sharedBy the creator's account name, or absent if the link was created with the node's
   ///   administrator token
   /// @param name the name of the file or folder, without its parent folders
+  /// @param limit the maximum number of downloads, if there is one
   record About(
       Optional<String> sharedBy,
       String name,
@@ -110,7 +113,8 @@ public interface PublicLinks {
           ErrorCode.UNSUPPORTED, "preview: not supported here: download the file");
     }
 
-    /// The time at which the shared file expires, if that comes before the end of the link.
+    /// Returns the time at which the shared file itself expires and is deleted, if that is before
+    /// the link expires.
     default Optional<Long> fileEndMillis() {
       return Optional.empty();
     }
@@ -125,7 +129,7 @@ public interface PublicLinks {
     /// the password is changed.
     String pass();
 
-    /// Fails with LINK_ENDED when no new download can begin.
+    /// Fails with LINK_ENDED if the link's download limit allows no new download.
     void requireDownloadsLeft();
 
     Entry stat(String path);
@@ -136,8 +140,9 @@ public interface PublicLinks {
     /// written, which can fail with LINK_ENDED before the first byte.
     OpenObject open(String path, Function<ObjectInfo, ByteRange> choice);
 
-    /// Returns a plan for reading a file from a position on. This doesn't count as a download. The
-    /// plan has no chunks if the link has a download limit, or would expire before the plan does.
+    /// Returns a plan for reading a file's chunks directly from storage nodes, starting at the
+    /// offset `from`. This doesn't count as a download. The plan has no chunks if the link has a
+    /// download limit, or would expire before the plan does.
     LinkPlan plan(String path, String name, long from);
 
     /// Lists a folder, and passes `sender` a function that writes the folder's ZIP archive. Calling

@@ -22,8 +22,10 @@ import java.util.Optional;
 ///   them
 public record S3Attributes(
     Map<String, String> headers, Map<String, String> tags, Optional<Imported> imported) {
-  /// The attributes that an imported version keeps from its source.
+  /// The attributes that a version keeps when it is imported from another S3 server.
   ///
+  /// @param order the version's id and modification time on the source server, and the version that
+  ///   it must follow here
   /// @param etag the multipart ETag, or absent to use the MD5 of the content
   /// @param partBytes the part sizes, if known, in which case the node verifies the ETag
   /// @param lock absent to use the bucket's default retention

@@ -22,7 +22,7 @@ import java.util.Optional;
 /// therefore checked only after a block of zeros has been read from it, so ordinary files never pay
 /// that cost. When writing, holes are created by skipping blocks of zeros.
 public final class SparseFiles {
-  /// The unit in which file systems have holes, or a divisor of it.
+  /// The granularity of holes. A file system's block size is this size or a multiple of it.
   private static final int BLOCK_BYTES = 4096;
 
   private static final byte[] ZEROS = new byte[BLOCK_BYTES];
@@ -86,7 +86,7 @@ public final class SparseFiles {
     private long position;
     private boolean hole;
 
-    /// @param channel of an empty regular file, at its beginning
+    /// @param channel an empty regular file, positioned at its beginning
     public Writer(FileChannel channel) {
       this.channel = channel;
     }

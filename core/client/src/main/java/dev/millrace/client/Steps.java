@@ -28,8 +28,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Runs the steps of pipelines. A step is a job, so [Jobs] can also show and cancel it.
-/// Thread-safe.
+/// Runs the steps of workflows. A step is one command that runs in a container, with stored files
+/// bind-mounted into it. It is a job, so [Jobs] can also show and cancel it. Thread-safe.
 ///
 /// ```java
 /// var steps = new Steps(millrace.jobs(), millrace.files());
@@ -77,8 +77,8 @@ public final class Steps {
             List.of()));
   }
 
-  /// Waits until a step has ended, and renews its lease meanwhile. Its changes are visible on
-  /// return.
+  /// Waits until a step has ended. Waiting renews the step's lease, without which the server would
+  /// cancel it. The step's changes to files are visible on return.
   public JobInfo await(JobId id) {
     JobInfo job;
     do {
@@ -97,8 +97,8 @@ public final class Steps {
   /// Standard error is copied while the step runs. If its worker is lost, the output of the next
   /// attempt follows, from its beginning.
   ///
-  /// @param liveOut whether to treat standard output in the same way. Otherwise it is copied at the
-  ///   end, and has only the output of the attempt that counts
+  /// @param liveOut whether standard output is also copied while the step runs. Otherwise it is
+  ///   copied at the end, and contains only the output of the attempt that finished
   public JobInfo follow(JobId id, OutputStream out, OutputStream err, boolean liveOut) {
     var stdout = new StreamCopy(id, true, out);
     var stderr = new StreamCopy(id, false, err);
@@ -173,7 +173,8 @@ public final class Steps {
       return true;
     }
 
-    /// Returns to the beginning, unless this is the attempt that has been copied so far.
+    /// Restarts the copy from the beginning if `current` is a different attempt from the one copied
+    /// so far.
     private void startOver(AttemptId current) {
       if (!attempt.equals(Optional.of(current))) {
         attempt = Optional.of(current);

@@ -25,8 +25,9 @@ public interface Uploads {
   /// @param modified when the file was last written
   /// @param metadata any text that helps the caller recognise the upload later. It is not stored
   ///   with the file
-  /// @param cutoff the cutoff from a preview of the upload. The upload fails with
-  ///   PRECONDITION_FAILED instead of replacing a different file that was stored after it
+  /// @param cutoff the catalog's position when the user previewed the upload. The upload fails with
+  ///   PRECONDITION_FAILED instead of replacing a different file that was stored after that
+  ///   position
   record NewUpload(
       BucketName bucket,
       ObjectKey key,

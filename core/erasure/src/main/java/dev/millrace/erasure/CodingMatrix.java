@@ -4,11 +4,12 @@ import dev.millrace.base.Check;
 
 /// A matrix over [GaloisField]. Immutable.
 ///
-/// The generator of a code with k data and m parity shards is the identity above a Cauchy matrix
-/// (Blömer et al., *An XOR-Based Erasure-Resilient Coding Scheme*, 1995): each of its entries is
-/// the inverse of x + y for different x and y, and so each of its square submatrices can be
-/// inverted. Therefore any k rows of the generator can be inverted, and any k shards are enough to
-/// restore the data. (A Vandermonde matrix does not have this property for every k and m.)
+/// The generator of a code with k data and m parity shards is the identity matrix stacked on a
+/// Cauchy matrix (Blömer et al., *An XOR-Based Erasure-Resilient Coding Scheme*, 1995). Each entry
+/// of a Cauchy matrix is the inverse of x + y for different x and y, so each of its square
+/// submatrices can be inverted. Therefore any k rows of the generator can be inverted, and any k
+/// shards are enough to restore the data. (A Vandermonde matrix does not have this property for
+/// every k and m.)
 final class CodingMatrix {
   private final int[][] rows;
 

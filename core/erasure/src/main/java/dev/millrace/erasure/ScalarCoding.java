@@ -1,6 +1,7 @@
 package dev.millrace.erasure;
 
-/// Processes one byte at a time, with a table of all 256 products for each entry of the matrix.
+/// Multiplies shards by a matrix for erasure coding, one byte at a time. It precomputes a table of
+/// all 256 products for each matrix entry.
 final class ScalarCoding implements Coding {
   private final byte[][][] products;
 

@@ -4,10 +4,10 @@ import jdk.incubator.vector.ByteVector;
 import jdk.incubator.vector.VectorOperators;
 import jdk.incubator.vector.VectorSpecies;
 
-/// Processes a vector of bytes at a time. The product of a byte and a constant is the sum of the
-/// products of its two halves of four bits. Each of these is looked up in a table of 16 entries in
-/// a vector register (Plank, Greenan and Miller, *Screaming Fast Galois Field Arithmetic Using
-/// Intel SIMD Instructions*, 2013).
+/// Multiplies shards by a matrix for erasure coding, using SIMD instructions. The product of a byte
+/// and a constant is the sum of the products of its two halves of four bits. Each of these is
+/// looked up in a table of 16 entries in a vector register (Plank, Greenan and Miller, *Screaming
+/// Fast Galois Field Arithmetic Using Intel SIMD Instructions*, 2013).
 ///
 /// Two rows are computed in one pass over the inputs, because loading and splitting the inputs
 /// takes most of the remaining time.

@@ -50,7 +50,7 @@ final class CallConnection extends AbstractConnection {
   }
 
   @Override
-  public void onFillable() {} // Its thread waits with a callback of its own.
+  public void onFillable() {} // Unused: `filled` waits with its own callback.
 
   private void serve() {
     try {

@@ -26,7 +26,8 @@ import org.eclipse.jetty.util.thread.Scheduler;
 ///   be the new connection itself.
 /// - A configured proxy serves many clients, so its connections aren't counted as one client's.
 final class ConnectionLimits implements HttpConfiguration.Customizer {
-  /// An address's fair share is the connection limit divided by this number.
+  /// An address's fair share of connections is the connection limit divided by this number.
+  /// Addresses within their share are treated equally when a connection is evicted.
   private static final int SHARE = 16;
 
   private static final Duration FIRST_REQUEST = Duration.ofSeconds(30);
@@ -58,8 +59,9 @@ final class ConnectionLimits implements HttpConfiguration.Customizer {
     }
   }
 
-  /// Registers a new socket, and returns the socket to evict, if any. Eviction starts below the
-  /// server's limit, because at that limit the server stops accepting.
+  /// Registers a new socket, and returns the socket to evict, if any. Eviction starts when seven
+  /// eighths of the allowed connections are in use, because at the limit itself the server stops
+  /// accepting new ones.
   private synchronized Optional<EndPoint> add(EndPoint socket, InetAddress address) {
     addresses.put(socket, address);
     awaitRequest(
@@ -75,8 +77,8 @@ final class ConnectionLimits implements HttpConfiguration.Customizer {
             it.getValue() <= Math.max(1, limits.connections() / SHARE)
                 || proxies.contains(it.getKey()));
     EndPoint victim = null;
-    // While one address exceeds its share, other addresses keep their connections until the port is
-    // full.
+    // `counts` now holds only the addresses that exceed their share. While there are any, starting
+    // at 0 protects the other addresses' connections until the port is full.
     int most = counts.isEmpty() || addresses.size() >= limits.connections() ? -1 : 0;
     for (EndPoint waiting : deadlineNanos.keySet()) {
       int count = counts.getOrDefault(addresses.get(waiting), 0);

@@ -2,8 +2,8 @@ package dev.millrace.http;
 
 import java.util.regex.Pattern;
 
-/// The Content Security Policy for serving users' files, which prevents their scripts from running.
-/// Pure.
+/// Chooses the Content Security Policy for serving users' files, which prevents any scripts in them
+/// from running.
 public final class ContentSandbox {
   /// Matches plain audio and video types. It excludes types that end in `+xml`, which browsers
   /// treat as documents, and lists of types, of which browsers use the last.
@@ -11,9 +11,9 @@ public final class ContentSandbox {
 
   private ContentSandbox() {}
 
-  /// Returns the policy for a content type. Every file gets a unique origin, except for video and
-  /// audio. The browser's player requests those files again, which it couldn't do from another
-  /// origin.
+  /// Returns the policy for a content type. The policy gives every file its own unique origin,
+  /// except for video and audio. The browser's media player makes further requests for those files,
+  /// and it couldn't do so from a different origin.
   public static String policy(String contentType) {
     return MEDIA.matcher(contentType).matches() ? "sandbox allow-same-origin" : "sandbox";
   }

@@ -11,8 +11,8 @@ import java.util.Optional;
 final class Cookies {
   private Cookies() {}
 
-  /// Returns the value of a cookie. If the name has several different values, the result is empty,
-  /// because all but one were set by someone else.
+  /// Returns the value of a cookie. If the request has several different values for the name, the
+  /// result is empty, because at most one of them was set by this server.
   static Optional<String> find(List<String> headers, String name, boolean secure) {
     String start = fullName(name, secure) + "=";
     List<String> values =

@@ -19,7 +19,7 @@ final class DirectBufferPool {
     return buffer != null ? buffer : ByteBuffer.allocateDirect(BUFFER_BYTES);
   }
 
-  /// Takes a buffer back. No unfinished write may still use `buffer`.
+  /// Returns a buffer to the pool. The caller must ensure that no pending write still uses it.
   void giveBack(ByteBuffer buffer) {
     var _ = kept.offer(buffer);
   }

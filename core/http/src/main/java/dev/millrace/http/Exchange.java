@@ -15,11 +15,12 @@ public interface Exchange {
   /// Whether the request came over the local socket, which only the node's own user can open.
   boolean local();
 
-  /// The IP address of the client, or `local` on the local socket. For a request through one of the
-  /// server's [TrustedProxies], it is the address that the proxy reports.
+  /// The IP address of the client, or `local` on the local socket. For a request through a trusted
+  /// reverse proxy (see [TrustedProxies]), it is the address that the proxy reports.
   String clientAddress();
 
-  /// Whether the client uses HTTPS, directly or to one of the server's [TrustedProxies].
+  /// Whether the client uses HTTPS, either to this server or to a trusted reverse proxy (see
+  /// [TrustedProxies]).
   boolean secure();
 
   /// Whether it is safe to accept passwords and cookies: the request is [#secure], or it came over
@@ -115,8 +116,8 @@ public interface Exchange {
   ///   handshake
   void upgrade(int limitBytes, TextSocket.Listener listener);
 
-  /// Upgrades the connection to the call protocol, and hands it to a handler that outlives the
-  /// request.
+  /// Upgrades the connection to Millrace's minimal RPC protocol (see [CallHandler]), and hands it
+  /// to a handler that outlives the request.
   ///
   /// @param limitBytes the maximum size of a call
   void upgradeToCalls(int limitBytes, CallHandler handler);

@@ -11,12 +11,13 @@ import javax.net.ssl.SSLContext;
 /// @param bind the address or host name of the interface
 /// @param port 0 for any free port
 /// @param rawPaths whether paths containing `//`, `%2F` or `..` are passed to the handler
-///   unchanged, for frontends whose paths contain keys. Otherwise they are rejected with 400
+///   unchanged, for frontends such as S3 whose paths contain object keys. Otherwise they are
+///   rejected with 400
 /// @param localSocket an additional Unix-domain socket, for processes of the same user
 /// @param tls if present, the port accepts TLS as well as plain HTTP, and requests a client
 ///   certificate. An untrusted certificate fails the handshake, but a client may present none:
 ///   routes identify the client with [Exchange#peerCertificate]. The context determines the TLS
-///   versions and the handling of names
+///   versions and how host names are checked
 /// @param https an alternative to `tls`: the port accepts HTTPS as well as plain HTTP, and requests
 ///   no client certificate. The supplier is called for each TLS connection, and not before the
 ///   first

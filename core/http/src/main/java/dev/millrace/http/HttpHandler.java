@@ -19,7 +19,8 @@ public interface HttpHandler {
   }
 
   /// Whether each GET and HEAD request runs in a [dev.millrace.base.ReadScope], so that its catalog
-  /// queries share one read barrier. A response of unknown length ends the scope.
+  /// queries need only one check that the catalog replica is up to date (a read barrier). A
+  /// streamed response of unknown length ends the scope.
   default boolean sharesReadBarrier() {
     return false;
   }

@@ -37,8 +37,8 @@ public record HttpLimits(
     Check.that(bodyBytesPerSecond >= 0, "%d bytes per second", bodyBytesPerSecond);
   }
 
-  /// The default limits. A percent-encoded key of 1,024 bytes and 2 KiB of metadata in base 64 fit
-  /// into a third of the header limit.
+  /// Returns the default limits. The header limit is three times what is needed for a
+  /// percent-encoded object key of 1,024 bytes and 2 KiB of metadata in Base64.
   public static HttpLimits standard() {
     return new HttpLimits(
         (int) (24 * ByteUnits.KIB),

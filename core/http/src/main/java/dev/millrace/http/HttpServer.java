@@ -84,7 +84,8 @@ public final class HttpServer implements AutoCloseable {
     // signatures.
     http.setHeaderCacheCaseSensitive(config.rawPaths());
     if (config.rawPaths()) {
-      // Each signed request has another Authorization header, which would only fill the cache.
+      // Disable the cache: every signed request has a different Authorization header, which would
+      // only fill it up.
       http.setHeaderCacheSize(0);
     }
     HttpConnectionFactory factory = new HttpConnectionFactory(http);
@@ -169,8 +170,9 @@ public final class HttpServer implements AutoCloseable {
         failure);
   }
 
-  /// Makes a server that was started on loopback listen on all interfaces, or on loopback alone
-  /// again. Other machines must use HTTPS. Local connections and their requests are not affected.
+  /// If `enabled`, makes a server that was started on loopback listen on all interfaces. Otherwise,
+  /// returns it to loopback only. Other machines must use HTTPS. Local connections and their
+  /// requests are not affected.
   ///
   /// @throws MillraceException UNAVAILABLE when the address cannot be bound. The server then keeps
   ///   its previous address

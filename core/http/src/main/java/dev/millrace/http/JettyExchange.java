@@ -30,7 +30,7 @@ import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.util.Blocker;
 import org.jspecify.annotations.Nullable;
 
-/// An exchange over one Jetty request.
+/// Implements [Exchange] for one Jetty request and its response.
 final class JettyExchange implements Exchange {
   private final Request request;
   private final org.eclipse.jetty.server.Response response;
@@ -308,7 +308,8 @@ final class JettyExchange implements Exchange {
                 ? LingeringClose.discardAvailable(request)
                 : request.consumeAvailable());
     if (bodyLeft) {
-      // Jetty closes a connection whose body is still on its way. The client must not reuse it.
+      // Jetty closes the connection if the request body hasn't fully arrived, so tell the client
+      // not to reuse it.
       response.getHeaders().put(HttpFields.CONNECTION_CLOSE);
     }
     boolean head = isHead();

@@ -25,7 +25,8 @@ import org.jspecify.annotations.Nullable;
 final class Listener extends ServerConnector {
   private final AcceptedChannels channels = new AcceptedChannels();
 
-  /// The acceptor holds this lock while it waits. The port is free only when that thread has woken.
+  /// The acceptor thread holds this lock while it waits for a connection. After the socket is
+  /// closed, taking this lock waits for that thread to wake up, and only then is the port free.
   private final Object accepting = new Object();
 
   /// Held while the listening socket is replaced, so that the acceptor waits for the new one.

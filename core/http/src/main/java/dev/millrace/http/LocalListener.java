@@ -16,8 +16,9 @@ import org.eclipse.jetty.unixdomain.server.UnixDomainServerConnector;
 /// at half the CPU cost of TCP over loopback. When it stops, it closes all connections and removes
 /// the socket. As in [Listener], the acceptor thread is never interrupted.
 final class LocalListener extends UnixDomainServerConnector {
-  /// Large enough for a whole response buffer, if the system allows it. Otherwise the remainder has
-  /// to wait for the selector and three thread switches, which can take half of a download's time.
+  /// Large enough for a whole response buffer, if the system allows it. With a smaller send buffer,
+  /// the rest of each write has to wait for the selector and three thread switches, which can take
+  /// half of a download's time.
   private static final int SEND_BUFFER_BYTES = (int) ByteUnits.MIB;
 
   private final AcceptedChannels channels = new AcceptedChannels();

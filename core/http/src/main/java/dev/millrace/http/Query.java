@@ -10,8 +10,8 @@ import java.util.Set;
 import java.util.function.Function;
 
 /// The query parameters of a request. Each name may occur only once. A bare `+` is rejected,
-/// because some clients use it for a space and others for a plus sign, and the server must not
-/// guess a key.
+/// because some clients use it for a space and others for a plus sign, and a wrong guess would
+/// select a different file.
 public final class Query {
   private final Map<String, String> values;
 

@@ -8,8 +8,13 @@ import java.util.List;
 import org.eclipse.jetty.http.HttpFields;
 import org.eclipse.jetty.server.Request;
 
-/// A request's client address, and whether its transport is secure. [Exchange] explains the three
-/// values.
+/// The client that sent a request, taking trusted reverse proxies into account. [Exchange] has more
+/// on the three values.
+///
+/// @param address the client's IP address, or `local` for the Unix socket
+/// @param secure whether the client used HTTPS
+/// @param confidential whether nobody else can read the request, because it used HTTPS or came from
+///   this machine
 record RequestOrigin(String address, boolean secure, boolean confidential) {
   private static final RequestOrigin LOCAL_SOCKET = new RequestOrigin("local", false, true);
   private static final String FOR = "X-Forwarded-For";

@@ -29,7 +29,7 @@ final class RequestRunner extends Handler.Abstract {
   private static final int REQUEST_TIMEOUT = 408;
   private static final int BAD_REQUEST = 400;
 
-  /// A client with no more running requests than this may use the reserve.
+  /// A client with at most this many running requests may use the extra permits in `reserve`.
   private static final int FEW_REQUESTS = 6;
 
   private final HttpHandler handler;
@@ -115,7 +115,8 @@ final class RequestRunner extends Handler.Abstract {
     }
   }
 
-  /// Counts the current thread as a running request until [#end], unless there are too many.
+  /// Registers the current thread as a running request until [#end] is called. Returns false,
+  /// without registering it, if too many requests are running.
   boolean begin(boolean mayUseReserve) {
     boolean allowed =
         (mayUseReserve || permits.availablePermits() > reserve) && permits.tryAcquire();
@@ -146,8 +147,8 @@ final class RequestRunner extends Handler.Abstract {
     }
   }
 
-  /// Yields between requests, because virtual threads aren't time-sliced. A connection whose next
-  /// request has always arrived already would otherwise keep its carrier, while other connections
+  /// Yields between requests, because virtual threads aren't time-sliced. A connection that always
+  /// has its next request ready would otherwise keep its carrier thread, while other connections
   /// wait for seconds. Yielding reduces tail latency, and may cost some throughput on large
   /// downloads.
   @SuppressWarnings("ThreadPriorityCheck") // only fairness depends on it
@@ -186,8 +187,9 @@ final class RequestRunner extends Handler.Abstract {
     return exchange.responded();
   }
 
-  /// Redirects a browser in which someone typed the bare address. A script gets an error instead,
-  /// because it would otherwise keep sending its token unencrypted.
+  /// Handles a plain HTTP request from another machine. A browser that requests the start page is
+  /// redirected to HTTPS. Any other request gets an error, because a script that followed redirects
+  /// would keep sending its token unencrypted.
   private static void insistOnHttps(JettyExchange exchange) {
     String url = "https://" + Text.printable(exchange.header("Host").orElse(""));
     if (!exchange.method().equals("GET")

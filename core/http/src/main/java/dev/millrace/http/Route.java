@@ -39,8 +39,9 @@ public record Route(
     return new Route(method, template, true, Set.of(), action);
   }
 
-  /// Creates an open route for browsers. Its action parses [Exchange#rawQuery] itself, because HTML
-  /// forms repeat names and encode a space as `+`.
+  /// Creates a route for browsers that needs no authentication here and accepts any query
+  /// parameters. Its action parses [Exchange#rawQuery] itself, because HTML forms repeat names and
+  /// encode a space as `+`.
   public static Route page(String method, String template, Action action) {
     return new Route(method, template, true, ANY_PARAMETERS, action);
   }

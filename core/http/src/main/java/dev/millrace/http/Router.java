@@ -9,9 +9,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
 
-/// Dispatches each request to its route. Access is denied by default: except on open routes, every
-/// request is authenticated first, even if its path is unknown. A `GET` route also serves `HEAD`,
-/// for which the exchange omits the body.
+/// Dispatches each request to its route. Access is denied by default: unless its route is marked as
+/// open to anyone, every request is authenticated first, even if its path is unknown. A `GET` route
+/// also serves `HEAD`, for which the exchange omits the body.
 public final class Router implements HttpHandler {
   private record Entry(Route route, List<String> segments) {}
 

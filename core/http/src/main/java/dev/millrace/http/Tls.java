@@ -27,7 +27,7 @@ final class Tls {
     settings.setWantClientAuth(mutual);
     settings.setSniRequired(false);
     SslConnectionFactory tls = new SslConnectionFactory(settings, inner);
-    // That customizer checks host names, which are irrelevant here.
+    // Don't add Jetty's `SecureRequestCustomizer`. It checks host names, which are irrelevant here.
     tls.setEnsureSecureRequestCustomizer(false);
     return tls;
   }

@@ -28,7 +28,7 @@ public record TrustedProxies(List<Network> networks) {
     }
   }
 
-  /// Reads the setting.
+  /// Parses the configured list of trusted proxies.
   ///
   /// @param entries such as `10.0.0.5`, `10.0.0.0/24` or `::1`
   /// @throws MillraceException CONFIGURATION

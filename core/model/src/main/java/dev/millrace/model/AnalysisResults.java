@@ -3,8 +3,9 @@ package dev.millrace.model;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 
-/// Distinguishes the files that an analysis writes from the data files next to them. A file name
-/// isn't enough to tell, so the start of the file is checked too. Pure.
+/// Distinguishes the result files that the analysis of a medical recording writes from the data
+/// files next to them. A file name isn't enough to tell, so the start of the file is checked too.
+/// Has no side effects.
 public final class AnalysisResults {
   /// The folder, next to a recording, in which the console stores analysis results.
   public static final String FOLDER = "analyses/";
@@ -17,7 +18,8 @@ public final class AnalysisResults {
           "(?<=^|/)(?:(?:annotations|beats|changes|cleaned|episodes|gaps|grid|news2|rejects"
               + "|variability|windows)\\.csv|report\\.json|charts/\\d+\\.levels|pictures/\\d+\\.png)$");
 
-  /// Matches the report of one recording, or the totals of several.
+  /// Matches the start of a `report.json`, which is either the report for one recording or a
+  /// summary of several.
   private static final Pattern REPORT =
       Pattern.compile(
           "\\{\\s*\"version\"\\s*:\\s*\\d+,\\s*\"(?:file\".*\\s*\"template|done\".*\\s*\"failed)\"");

@@ -5,10 +5,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// Maps the parts of a job's published result to the inputs that produced them. A later job with
-/// some of the same inputs can reuse these parts.
+/// Maps the parts of a job's published result (its "answer") to the inputs that produced them. A
+/// later job with some of the same inputs can reuse these parts. The parts are described per piece,
+/// which is the portion of the input that one task processed.
 ///
-/// @param kin the key shared by all jobs with the same program and arguments
+/// @param kin a digest that is the same for all jobs with the same program and arguments
 /// @param groups the groups in order, which together cover all inputs and all pieces
 /// @param apart the version that stores the output of the pieces, if that output is not the job's
 ///   result itself
@@ -17,7 +18,9 @@ public record AnswerParts(Sha256 kin, List<Group> groups, Optional<ObjectRef> ap
     groups = List.copyOf(groups);
   }
 
-  /// The shortest sequence of consecutive pieces that covers only whole inputs.
+  /// The shortest sequence of consecutive pieces that starts and ends at input boundaries. For
+  /// example, three pieces of one large file form a group, and so does one piece that holds several
+  /// small files.
   ///
   /// @param inputs the number of inputs covered
   public record Group(int inputs, List<Piece> pieces) {

@@ -4,11 +4,12 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// Tells from the text of a command whether it leaves processes running when its shell exits. Up to
-/// release 0.5 these were killed at once, which could cut their output short. Pure.
+/// Tells from the text of a shell command whether it leaves processes running when its shell exits.
+/// Up to release 0.5, such processes were killed at once, which could cut their output short. Has
+/// no side effects.
 ///
-/// `grep x | sort` is [#ruledOut], `tee >(gzip >out.gz)` is [#usesBackgroundSyntax], and
-/// `./script.sh` is neither.
+/// For example, [#ruledOut] is true for `grep x | sort`, [#usesBackgroundSyntax] is true for `tee
+/// >(gzip >out.gz)`, and neither is true for `./script.sh`.
 
 public final class BackgroundProcesses {
   /// Tools that start no other programs, or wait for those that they start.

@@ -1,9 +1,10 @@
 package dev.millrace.model;
 
-/// A bucket.
+/// A bucket, which is a top-level container for files, as in S3.
 ///
-/// @param id its number, which is never reused
-/// @param fullWrites whether a write is refused when it can't have all the copies of the policy
+/// @param id the bucket's number, which is never reused
+/// @param fullWrites whether a write is rejected if it can't store all the copies that `policy`
+///   requires
 @SuppressWarnings("InlineMeSuggester") // the deprecated constructors stay for good
 public record Bucket(
     long id,

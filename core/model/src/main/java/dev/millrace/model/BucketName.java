@@ -12,7 +12,7 @@ public record BucketName(String value) implements Comparable<BucketName> {
   private static final int MIN_LENGTH = 3;
   private static final int MAX_LENGTH = 63;
 
-  /// Inputs that `run` stored for itself.
+  /// Stores the local files that `millrace run` uploads as job inputs.
   public static final BucketName INPUTS = new BucketName(".inputs");
 
   /// Stores the results of jobs that didn't specify an output.
@@ -21,7 +21,7 @@ public record BucketName(String value) implements Comparable<BucketName> {
   /// Stores the output of a job's first stage under the job's id, so that later jobs can reuse it.
   public static final BucketName PIECES = new BucketName(".pieces");
 
-  /// Files that were shipped with programs, under their SHA-256.
+  /// Stores the scripts and tools that were sent along with jobs (`--ship`), under their SHA-256.
   public static final BucketName PROGRAMS = new BucketName(".programs");
 
   /// The standard error of programs: `JOB/TASK/ATTEMPT`.
@@ -33,7 +33,7 @@ public record BucketName(String value) implements Comparable<BucketName> {
   /// Stores the parts of unfinished uploads. The bucket is created when the first part arrives.
   public static final BucketName UPLOADS = new BucketName(".uploads");
 
-  /// The system buckets that are created when a home is opened.
+  /// The system buckets that are created when a node opens its data directory.
   public static final List<BucketName> SYSTEM =
       List.of(INPUTS, RESULTS, PIECES, PROGRAMS, LOGS, CATALOG);
 

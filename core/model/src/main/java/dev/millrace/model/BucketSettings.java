@@ -24,7 +24,8 @@ public record BucketSettings(
 
   public static final BucketSettings UNVERSIONED = VERSIONED.with(Versioning.OFF);
 
-  /// How a new version affects the older versions of its key. A key has at most one *null version*.
+  /// How a new version affects the older versions of its key. As in S3, the *null version* is the
+  /// one that was written while versioning was not enabled, and a key has at most one.
   public enum Versioning {
     /// All older versions stay.
     ENABLED,
@@ -38,8 +39,8 @@ public record BucketSettings(
   ///
   /// @param count the number of years or days, at least 1
   public record DefaultRetention(ObjectLock.Mode mode, int count, boolean years) {
-    /// Caps the count, because the catalog must return a result for every command, even if the
-    /// count would overflow a date.
+    /// Caps the count so that it can't overflow a date. Rejecting it isn't an option here, because
+    /// the catalog must return a result for every command.
     private static final int MAX_COUNT = 1_000_000;
 
     private static final Instant LAST = Instant.ofEpochMilli(Long.MAX_VALUE);

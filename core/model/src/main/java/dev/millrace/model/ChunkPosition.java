@@ -3,7 +3,8 @@ package dev.millrace.model;
 import dev.millrace.base.Limits;
 import dev.millrace.base.MillraceException;
 
-/// The position of a chunk within the piece that is being written.
+/// The position of a chunk within the piece that is being written. A piece is a section of a
+/// version that one writer stores: a task's output, for example, is one piece of a job's result.
 ///
 /// @param extent the chunk's index in the piece, starting at 0
 /// @param offset the offset of the chunk's first byte in the piece

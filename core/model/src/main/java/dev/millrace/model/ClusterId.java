@@ -3,8 +3,8 @@ package dev.millrace.model;
 import dev.millrace.base.Id128;
 import org.jspecify.annotations.Nullable;
 
-/// The id of a cluster. It is generated when the first home is turned into a cluster, is shared by
-/// all nodes, and never changes.
+/// The id of a cluster. It is generated when a standalone node is turned into the cluster's first
+/// member, is shared by all nodes, and never changes.
 public record ClusterId(Id128 value) {
   /// Reads the 32 hexadecimal digits of [#toString].
   ///
@@ -18,8 +18,8 @@ public record ClusterId(Id128 value) {
     return value.toString();
   }
 
-  // The generated methods use method handles, which are slow until the JIT has optimized the
-  // caller.
+  // Written by hand, because a record's generated `equals` and `hashCode` use method handles, which
+  // are slow until the JIT has optimized the caller.
   @Override
   public boolean equals(@Nullable Object other) {
     return other instanceof ClusterId id && value.equals(id.value);

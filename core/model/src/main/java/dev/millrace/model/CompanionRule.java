@@ -8,9 +8,10 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/// Defines the companion files that accompany each input of a job. Companions are job inputs too:
-/// each *main input* is followed by one companion per pattern, and together they form a *group*.
-/// See decision 115.
+/// Defines the companion files that accompany each input of a job, such as the index `a.bam.bai`
+/// for `a.bam`. Companions are job inputs too: each *main input* is followed by one companion per
+/// pattern, and together they form a *group*. Inputs are identified here by their labels, which are
+/// their names within the job. See decision 115.
 public record CompanionRule(List<CompanionPattern> patterns) {
   public static final int MOST_PATTERNS = 16;
   public static final CompanionRule NONE = new CompanionRule(List.of());

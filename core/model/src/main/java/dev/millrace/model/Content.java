@@ -14,7 +14,8 @@ public sealed interface Content {
   /// Chunks in volumes. An empty object has no extents.
   record Chunked(Manifest manifest) implements Content {}
 
-  /// The first chunk, or the identity of inline content.
+  /// Returns the id of the first chunk, or the id under which inline content was encrypted. Empty
+  /// for an empty object that has no chunks.
   default Optional<ChunkId> firstChunk() {
     return this instanceof Inline inline
         ? Optional.of(inline.sealedAs())

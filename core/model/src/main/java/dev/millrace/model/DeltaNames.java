@@ -10,7 +10,8 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Recognises the paths of a Delta table's log, and finds the table that a file may belong to.
+/// Recognises the paths in the transaction log of a Delta Lake table, and finds the table that a
+/// file may belong to.
 public final class DeltaNames {
   /// The name of the log folder within a table's folder.
   public static final String LOG = "_delta_log/";

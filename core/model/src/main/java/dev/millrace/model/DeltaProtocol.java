@@ -2,7 +2,7 @@ package dev.millrace.model;
 
 import java.util.Set;
 
-/// The parts of the Delta protocol that queries, rules and `run --each` support.
+/// The parts of the Delta Lake protocol that queries, rules and `run --each` support.
 public final class DeltaProtocol {
   public static final int MAX_READER_VERSION = 3;
 

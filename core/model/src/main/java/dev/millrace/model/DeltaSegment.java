@@ -10,8 +10,9 @@ import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// The files of a Delta log that add up to its newest version: the last complete checkpoint and the
-/// commits after it, or all commits if the log has not been cleaned up.
+/// The files of a Delta Lake transaction log that must be replayed to get the table's newest
+/// version. These are all the commits if none has been cleaned up, and otherwise the last complete
+/// checkpoint and the commits after it.
 ///
 /// @param files in the order in which they are replayed
 /// @param wholeHistory whether the files are all commits since the table was created, so that they

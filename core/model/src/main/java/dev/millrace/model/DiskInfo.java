@@ -2,10 +2,10 @@ package dev.millrace.model;
 
 import dev.millrace.base.Id128;
 
-/// A disk of a storage node, with its current figures.
+/// A disk of a storage node, with its current capacity and free space.
 ///
-/// @param path its folder on that node
-/// @param headRoomBytes kept free of ordinary writes
+/// @param path the disk's folder on that node
+/// @param headRoomBytes the reserved space, which ordinary writes may not use
 public record DiskInfo(
     DiskId id,
     String path,

@@ -57,7 +57,7 @@ public final class EachNames {
     };
   }
 
-  /// The path of an output without the endings that [#output] may have added.
+  /// Returns the path of an output without the extensions that [#output] may have added.
   public static String stem(String output) {
     return output.replaceFirst("\\.(tar\\.zst|zst|gz|zip|[ct]sv|jsonl?|parquet|table)$", "");
   }

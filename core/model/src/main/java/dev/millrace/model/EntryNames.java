@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
 
 /// Converts keys, which may contain any character, into safe archive entry names. On any operating
 /// system, each entry unpacks to a distinct file inside the target folder. A path that ends with
-/// `/` is a folder.
+/// `/` is a folder. The constants differ in which characters they replace with `_`.
 public enum EntryNames {
   /// Replaces backslashes, and also the colons and control characters that Windows refuses.
   PORTABLE("[\\\\:\\p{Cc}]"),

@@ -2,7 +2,8 @@ package dev.millrace.model;
 
 import dev.millrace.base.ErrorCode;
 
-/// The kind of failure that ended an attempt. It decides whether the task is tried again.
+/// The kind of failure that ended an attempt to run a task. It decides whether the task is tried
+/// again.
 public enum FailureKind {
   /// The program did not cause it: a node or a disk was unavailable. The task is tried again.
   LOST,

@@ -24,7 +24,7 @@ public record FileAttributes(
   private static final int OWNER_WRITES = 0200;
   private static final int OCTAL = 8;
 
-  /// The meaning of a version's bytes.
+  /// Says whether a version's bytes are a file's contents or the target of a symbolic link.
   public enum Kind {
     FILE,
     /// The bytes are the path to which a symbolic link leads.

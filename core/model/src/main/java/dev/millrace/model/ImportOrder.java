@@ -3,10 +3,10 @@ package dev.millrace.model;
 import dev.millrace.base.MillraceException;
 import java.util.Optional;
 
-/// Describes a version or delete marker that an import adds to a key.
+/// Describes a version or delete marker that an import from another S3 server adds to a key.
 ///
-/// @param source as in [ImportOrigin]
-/// @param versionId as in [ImportOrigin]
+/// @param source the URL of the source bucket, as in [ImportOrigin]
+/// @param versionId the version's id at the source, as in [ImportOrigin]
 /// @param modifiedMillis the modification time at the source
 /// @param current the version or delete marker that must currently be the key's newest, or empty if
 ///   the key must have none

@@ -14,14 +14,15 @@ import java.util.regex.Pattern;
 /// @param importedMillis when the version was committed in this store
 /// @param amended whether its tags, lock or ACL have been changed since the import
 public record ImportOrigin(String source, String versionId, long importedMillis, boolean amended) {
-  /// The forms that S3 servers use: UUIDs, long random texts, and timestamps.
+  /// Matches the version ids that other S3 servers use: UUIDs, long random strings and timestamps.
   private static final Pattern FOREIGN_ID = Pattern.compile("[\\w.+/=-]{28,1024}|\\d{13,27}");
 
   private static final Pattern OWN_ID = Pattern.compile("\\p{XDigit}{32}");
 
-  /// Maps an S3 version id to the id under which the catalog looks the version up. Returns empty if
-  /// the text is not a version id. The catalog stores the result, so this mapping must never
-  /// change.
+  /// Maps an S3 version id to the id under which the catalog looks the version up, so that clients
+  /// can keep using the ids from the source. An id from another server is hashed, and an id in
+  /// Millrace's own format is used as it is. Returns empty if the text is not a version id. The
+  /// catalog stores the result, so this mapping must never change.
   public static Optional<VersionId> alias(String text) {
     if (OWN_ID.matcher(text).matches()) {
       return Optional.of(VersionId.parse(text));
@@ -38,7 +39,8 @@ public record ImportOrigin(String source, String versionId, long importedMillis,
     return alias(versionId);
   }
 
-  /// Returns the source's version id if the S3 endpoint shows it instead of the local id.
+  /// Returns the source's version id if it is in another server's format. Millrace's S3 endpoint
+  /// then shows that id instead of the local one.
   public Optional<String> keptId() {
     return Optional.of(versionId).filter(FOREIGN_ID.asMatchPredicate());
   }

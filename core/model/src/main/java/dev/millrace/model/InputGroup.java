@@ -4,10 +4,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/// The inputs from which one output of an `--each` job is computed.
+/// The inputs from which one output is computed, in a job that produces a separate output for each
+/// input (`--each`).
 ///
-/// @param label the label of the main input
-/// @param versions the main input, followed by its companions
+/// @param label the name of the main input within the job
+/// @param versions the main input, followed by its companion files, such as an index
 public record InputGroup(String label, List<ObjectRef> versions) {
   public InputGroup {
     versions = List.copyOf(versions);

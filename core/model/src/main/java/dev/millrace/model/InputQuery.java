@@ -14,8 +14,8 @@ public record InputQuery(String format, boolean summary) {
   /// The name of the instruction flag that requests a summary query.
   public static final String SUMMARY = "summary";
 
-  /// Returns the query of a program, or nothing if the program is not a query or names its own
-  /// files.
+  /// Returns the query of a program. Returns empty if the program is not a query, or if its SQL
+  /// refers to files by name instead of using the `{}` placeholder.
   public static Optional<InputQuery> of(Program program) {
     if (!(program instanceof Program.Instruction named)
         || !named.isQuery()

@@ -7,7 +7,8 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Describes an instruction for help, completion, the API and error messages.
+/// Describes an instruction (a built-in or plug-in program, such as `grep`) for help, completion,
+/// the API and error messages.
 ///
 /// @param description one sentence
 /// @param example what to type after `millrace run`. If it is empty, an example is generated from

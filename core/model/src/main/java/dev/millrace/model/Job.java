@@ -6,7 +6,8 @@ import dev.millrace.base.ErrorMessage;
 import java.util.List;
 import java.util.Optional;
 
-/// A job, as recorded in the catalog.
+/// A job, as recorded in the catalog. A job is one execution of a program over a set of inputs. It
+/// may also be a *step*, which is one command that an external workflow engine submitted.
 ///
 /// @param sessionKey encrypts the job's output until it is published. After that, only the result
 ///   holds the key, and this is [WrappedKey#NONE]
@@ -17,8 +18,8 @@ import java.util.Optional;
 /// @param provenance absent for a job from an older release, which did not record it
 /// @param files the published files, if the job SUCCEEDED and its result consists of files. They
 ///   are stored under the spec's output key
-/// @param errorInfo the code and details of `failure`; absent if the job ended before feature
-///   format 13
+/// @param errorInfo the code and details of `failure`; absent if the job ended before the store was
+///   upgraded to data format 13
 public record Job(
     JobId id,
     JobSpec spec,
@@ -35,7 +36,8 @@ public record Job(
   /// How many failed tasks a job's record describes.
   public static final int FAILURES = 16;
 
-  /// Covers the grace period after SIGTERM, a slow worker, and clocks that differ.
+  /// How long a job's commands may still be running after it has ended. This allows for the grace
+  /// period after SIGTERM, a slow worker, and differences between clocks.
   private static final long STOPPING_MILLIS = 60_000;
 
   public Job {
@@ -123,8 +125,8 @@ public record Job(
         provenance);
   }
 
-  /// Returns a FAILED copy of a committed step's job, for when its changes conflicted with other
-  /// writes. The step's result is kept.
+  /// Returns a FAILED copy of a workflow step's job, for when the step's file changes conflicted
+  /// with other writes as they were committed. The step's result is kept.
   public Job withConflict(String why) {
     return new Job(
         id,
@@ -195,7 +197,8 @@ public record Job(
     return with(end, atMillis, Optional.of(why), setAside);
   }
 
-  /// Returns a copy without any [ErrorInfo], which is how jobs are stored before feature format 13.
+  /// Returns a copy without any [ErrorInfo], which is how jobs are stored until the store is
+  /// upgraded to data format 13.
   public Job withoutErrorInfo() {
     List<TaskFailure> plain =
         failures.stream()

@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 
-/// The view of a job that callers receive. It omits the session key and the inputs, of which there
-/// may be 100,000.
+/// The view of a job that callers receive. It omits the key that encrypts the job's output, and the
+/// inputs, of which there may be 100,000.
 ///
 /// @param spec the job's definition, without inputs
 /// @param endedMillis 0 until the job has ended
@@ -17,8 +17,8 @@ import java.util.function.UnaryOperator;
 /// @param failures the first tasks that failed permanently
 /// @param provenance absent for a job from an older release, which did not record it
 /// @param files the published files, if the job SUCCEEDED and its result consists of files
-/// @param errorInfo the code and details of `failure`; absent if the job ended before feature
-///   format 13
+/// @param errorInfo the code and details of `failure`; absent if the job ended before the store was
+///   upgraded to data format 13
 public record JobInfo(
     JobId id,
     JobSpec spec,
@@ -113,13 +113,15 @@ public record JobInfo(
     return provenance.flatMap(Provenance::reusedFrom);
   }
 
-  /// The step that the job runs, if it is one.
+  /// Returns the workflow step that this job runs, or empty for other jobs. A step is one command
+  /// that an external workflow engine submitted.
   public Optional<Step> step() {
     return spec.program().settings().step();
   }
 
-  /// How the step's command ended. It is present once the step has been committed: the job has then
-  /// SUCCEEDED whatever the exit status, or FAILED because of a write conflict.
+  /// Returns how the workflow step's command ended. It is present once the step's result has been
+  /// committed. The job has then SUCCEEDED, whatever the command's exit status, or FAILED because
+  /// of a write conflict.
   public Optional<StepResult> stepResult() {
     return files.flatMap(JobFiles::step);
   }

@@ -4,10 +4,11 @@ import java.util.Optional;
 
 /// Options that control how a job runs. They don't affect its result.
 ///
-/// @param limits the resource limits for each task of an executable
-/// @param unsandboxed whether an executable may run without its sandbox
+/// @param limits the resource limits for each task of a shell command
+/// @param unsandboxed whether a shell command may run without its sandbox
 /// @param priority the job's priority relative to other jobs
-/// @param volunteers whether volunteers may compute the job's pieces
+/// @param volunteers whether volunteers (PCs outside the cluster that lend CPU time) may run the
+///   job's tasks
 /// @param sandbox set by the server. It is absent if the job uses no sandbox, or was accepted
 ///   before the upgrade to release 0.6 was finished
 /// @param overwrite which existing files the job's outputs may replace. If it is absent, they may
@@ -31,7 +32,7 @@ public record JobOptions(
     this(limits, unsandboxed, priority, volunteers, sandbox, Optional.empty());
   }
 
-  /// The options of a job that the server has not seen yet.
+  /// Creates options without a sandbox setting, which the server fills in when it accepts the job.
   public JobOptions(
       TaskLimits limits, boolean unsandboxed, Priority priority, VolunteerUse volunteers) {
     this(limits, unsandboxed, priority, volunteers, Optional.empty());

@@ -3,7 +3,8 @@ package dev.millrace.model;
 import java.util.List;
 import java.util.Optional;
 
-/// The current progress of a job, for display.
+/// The current progress of a job, for display. A job runs in stages, and each stage's input is
+/// divided into *pieces*, one for each task.
 ///
 /// @param job the job. If it has more than 1,000 `--with` files, their versions are omitted,
 ///   because progress is polled and listed. The job's `Explanation` has them all
@@ -15,13 +16,14 @@ import java.util.Optional;
 /// @param piecesDone how many of `piecesTotal` have finished
 /// @param piecesFailed how many of `piecesTotal` have failed permanently
 /// @param bytesPerSecond the throughput over the last few seconds, or 0 before the first report
-/// @param remaining absent until there is enough data for an estimate
+/// @param remaining the estimated time left, absent until there is enough data for an estimate
 /// @param stall identifies a task that has read nothing for a minute
 /// @param outputBytes how many bytes at the start of the result can already be read. If the result
 ///   consists of files, this is their total size once they are published
-/// @param spread absent on a single machine, except while the job waits for memory or cores
-/// @param notes remarks for the user about a command's runs, available once the job has ended. In
-///   the response to a job request, they say which outputs were already up to date
+/// @param spread how the job is distributed over the nodes. Absent on a single machine, except
+///   while the job waits for memory or cores
+/// @param notes remarks for the user about the command's executions, available once the job has
+///   ended. In the response to a job request, they say which outputs were already up to date
 @SuppressWarnings("InlineMeSuggester") // the deprecated constructors stay for good
 public record JobProgress(
     JobInfo job,
@@ -170,7 +172,8 @@ public record JobProgress(
         : Optional.empty();
   }
 
-  /// The resources that the machine can't limit for the job's programs, such as `processors`.
+  /// Returns the resources whose limits the machine couldn't enforce for the job's programs, such
+  /// as `processors` (CPU).
   public List<String> notLimited() {
     return job.provenance().map(Provenance::notLimited).orElse(List.of());
   }

@@ -3,8 +3,8 @@ package dev.millrace.model;
 import java.util.List;
 import java.util.Optional;
 
-/// The definition of a job. It never changes after the job is accepted, except that the inputs of a
-/// [Step] are filled in when it ends.
+/// The definition of a job. It never changes after the job is accepted, with one exception: if the
+/// job is a workflow [Step], its inputs are filled in when it ends.
 ///
 /// @param inputs exact versions, in order
 /// @param labels the name under which each input appears in the result (as in the output of `wc`),
@@ -12,8 +12,8 @@ import java.util.Optional;
 /// @param outputBucket the bucket in which the result is published
 /// @param outputKey the key of the result. If the result consists of files, this is their common
 ///   prefix, without a trailing `/`
-/// @param owner absent for a job submitted with the home's administrator token. Only administrators
-///   can see such a job
+/// @param owner absent for a job submitted with the node's administrator token instead of an
+///   account. Only administrators can see such a job
 @SuppressWarnings("InlineMeSuggester") // the deprecated constructors stay for good
 public record JobSpec(
     Program program,

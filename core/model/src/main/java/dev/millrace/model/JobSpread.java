@@ -3,10 +3,10 @@ package dev.millrace.model;
 import java.util.List;
 import java.util.Optional;
 
-/// How a job is distributed over a cluster.
+/// How a job's tasks are distributed over the nodes of a cluster.
 ///
-/// @param nodes the nodes that have run an attempt, ordered by id
-/// @param slots the number of slots available to the job, or 0 once it has ended
+/// @param nodes the nodes that have attempted one of its tasks, ordered by id
+/// @param slots the number of task slots available to the job, or 0 once it has ended
 /// @param waiting one sentence that says why the job is waiting
 /// @param restriction one sentence that says which workers can run the job, unless all of them can
 @SuppressWarnings("InlineMeSuggester") // the deprecated constructors stay for good
@@ -29,13 +29,14 @@ public record JobSpread(
     return new JobSpread(nodes, slots, waiting, sentence);
   }
 
-  /// The spread of a job that does not run.
+  /// Returns the distribution of a job that isn't running: the past work of `nodes`, with no
+  /// running tasks and no slots.
   public static JobSpread stopped(List<NodeWork> nodes) {
     return new JobSpread(
         nodes.stream().map(NodeWork::stopped).toList(), 0, Optional.empty(), Optional.empty());
   }
 
-  /// How many nodes run an attempt now.
+  /// Returns the number of nodes that are running one of the job's tasks now.
   public long busyNodes() {
     return nodes.stream().filter(node -> node.running() > 0).count();
   }

@@ -71,12 +71,13 @@ public final class JobVersions {
     return version.stored().producer().filter(job -> isDerived(resultVersionId(job), version.id()));
   }
 
-  /// A value that all ids of one job have in common.
+  /// Returns a value that is the same for all version ids derived from one job, for grouping them.
   public static Id128 family(VersionId version) {
     return new Id128(version.value().high(), version.value().low() >>> NUMBER_BITS);
   }
 
-  /// Whether a task may have written this piece of a version.
+  /// Whether `task` may have written part of `version`. A single-object result is assembled from
+  /// numbered pieces, and each task writes only the piece with its own number.
   public static boolean mayWrite(JobId job, TaskId task, VersionId version, int piece) {
     if (version.equals(resultVersionId(job)) || version.equals(ofStage(job, task.stage()))) {
       // The reduce step is task 1.0, and its piece number follows those of the first stage.

@@ -44,13 +44,15 @@ public record KeyHistory(List<Listed> entries) {
     return newest().key();
   }
 
-  /// Returns the entries that belong to deleted files, starting with a delete marker. A newer file
-  /// may have reused the key since.
+  /// Returns the entries that belong in the trash, starting with a delete marker. If the key is
+  /// currently deleted, that is all of them. Otherwise a newer file has reused the key, and only
+  /// the entries of earlier, deleted files are returned.
   ///
   /// If a deleted file's last content also appears in the newer file's history, the file counts as
   /// restored and is omitted. If an earlier version was restored, only the versions after it count
-  /// as deleted. Empty versions are ignored for that second test, because many programs create each
-  /// file empty.
+  /// as deleted. For example, if A, B and a delete marker were followed by a restore of A, the
+  /// trash has the marker and B. Empty versions are ignored for that second test, because many
+  /// programs create each file empty.
   public List<Listed> trash() {
     if (newest().deleteMarker()) {
       return entries;

@@ -16,13 +16,13 @@ public final class KeyPattern {
   private record Literal(int codePoint) implements Part {}
 
   private enum Wild implements Part {
-    /// One character of a name.
+    /// `?`: one character other than `/`.
     ONE,
-    /// Any part of a name.
+    /// `*`: any characters other than `/`.
     NAME,
-    /// Anything.
+    /// `**`: any characters.
     ALL,
-    /// Any number of folders.
+    /// `**/` at the start of a name: any number of folders.
     FOLDERS
   }
 
@@ -101,7 +101,8 @@ public final class KeyPattern {
   public boolean matches(String candidate) {
     int[] characters = candidate.codePoints().toArray();
     int length = characters.length;
-    // rest[j]: the parts after the current one match the candidate from j on.
+    // Dynamic programming, from the last part of the pattern to the first. `rest`[j] is true if the
+    // parts after the current one match the candidate from position j on.
     boolean[] rest = new boolean[length + 1];
     rest[length] = true;
     for (int i = parts.size() - 1; i >= 0; i--) {

@@ -143,7 +143,8 @@ public final class KeySelection {
     return Optional.empty();
   }
 
-  /// Whether all wildcards are in the last name, so that everything it selects is in one folder.
+  /// Whether all wildcards are in the last path segment, so that everything selected is in one
+  /// folder.
   public boolean withinFolder() {
     return pattern.isPresent()
         && !under()

@@ -7,13 +7,14 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/// Lists the chunks that contain a version's bytes, in order, with the size of each. Files can be
-/// concatenated by joining their manifests, without copying any data.
+/// Lists the chunks that contain a version's bytes, in order. Each `Extent` is one chunk with its
+/// size. Files can be concatenated by joining their manifests, without copying any data.
 ///
-/// @param shortfall the shortfall of the chunk that was written with the fewest copies. Later
-///   repairs don't update it
+/// @param shortfall present if a chunk was written with fewer copies than required, in which case
+///   it describes the chunk with the fewest. Later repairs don't update it
 /// @param leasedMillis a catalog log timestamp from before the first chunk was written. It is
-///   absent outside a cluster, where the chunks of an active writer are never swept
+///   absent outside a cluster, where garbage collection never removes the chunks of an active
+///   writer
 @SuppressWarnings("InlineMeSuggester") // the deprecated constructors stay for good
 public record Manifest(
     List<Extent> extents, Optional<Shortfall> shortfall, OptionalLong leasedMillis) {
@@ -31,7 +32,7 @@ public record Manifest(
     this(extents, Optional.empty(), OptionalLong.empty());
   }
 
-  /// The chunks of all parts, one after the other.
+  /// Returns a manifest with the chunks of all parts, in order.
   public static Manifest concatenation(List<Manifest> parts) {
     return new Manifest(
         parts.stream().flatMap(part -> part.extents.stream()).toList(),

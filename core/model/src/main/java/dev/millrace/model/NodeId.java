@@ -3,8 +3,8 @@ package dev.millrace.model;
 import dev.millrace.base.Id128;
 import org.jspecify.annotations.Nullable;
 
-/// The id of a node. A node is one process with any set of roles. The id is stored in its home, so
-/// it stays the same after a restart.
+/// The id of a node. A node is one process with any set of roles. The id is stored in the node's
+/// data directory, so it stays the same after a restart.
 public record NodeId(Id128 value) implements Comparable<NodeId> {
   /// Reads the 32 hexadecimal digits of [#toString].
   ///
@@ -30,8 +30,8 @@ public record NodeId(Id128 value) implements Comparable<NodeId> {
     return value.toString();
   }
 
-  // The generated methods use method handles, which are slow until the JIT has optimized the
-  // caller.
+  // Written by hand because a record's generated methods use method handles, which are slow until
+  // the JIT has optimized the caller.
   @Override
   public boolean equals(@Nullable Object other) {
     return other instanceof NodeId id && value.equals(id.value);

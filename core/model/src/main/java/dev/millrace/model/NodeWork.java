@@ -2,13 +2,14 @@ package dev.millrace.model;
 
 import java.util.Optional;
 
-/// The work that one node has done for a job, across all stages.
+/// The work that one node has done for a job, across all stages. An *attempt* is one execution of a
+/// task.
 ///
 /// @param attempts the number of attempts that started on the node
 /// @param running how many of those attempts are still running
 /// @param finished how many of those attempts had their result accepted
 /// @param inputBytes the bytes of job input that the finished attempts read
-/// @param localBytes how much of `inputBytes` was in pieces stored on this node
+/// @param localBytes how much of `inputBytes` was stored on this node
 /// @param busyMillis the total run time of the finished attempts
 public record NodeWork(
     NodeId node,

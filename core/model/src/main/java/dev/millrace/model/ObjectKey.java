@@ -35,7 +35,8 @@ public record ObjectKey(String value) implements Comparable<ObjectKey> {
     var _ = utf8Length(part);
   }
 
-  /// Counts without an encoder, because a listing checks each of its keys.
+  /// Returns the UTF-8 length, and rejects invalid Unicode. It avoids an encoder for speed, because
+  /// a listing validates each of its keys.
   private static int utf8Length(String value) {
     int length = 0;
     int at = 0;

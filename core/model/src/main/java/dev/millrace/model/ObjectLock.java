@@ -13,15 +13,16 @@ public record ObjectLock(Optional<Retention> retention, boolean legalHold) {
   public static final ObjectLock NONE = new ObjectLock(Optional.empty(), false);
 
   public enum Mode {
-    /// A caller that may bypass the retention can shorten it, or remove the version.
+    /// Callers with permission to bypass governance retention can shorten it, or remove the
+    /// version.
     GOVERNANCE,
     /// No one can shorten the retention, or remove the version.
     COMPLIANCE
   }
 
-  /// Keeps a version until a time.
+  /// Keeps a version until the given time.
   ///
-  /// @param untilMillis since 1970
+  /// @param untilMillis the end of the retention, in milliseconds since 1970
   public record Retention(Mode mode, long untilMillis) {
     /// Whether the retention is in force for a caller at the given time.
     boolean binds(long nowMillis, boolean bypassGovernance) {

@@ -53,7 +53,8 @@ public record Overwrite(Mode mode, Optional<Long> cutoff, Optional<JobId> rerunO
     return new Overwrite(mode, Optional.empty(), Optional.empty());
   }
 
-  /// Whether a conflict stops the job from publishing. Such a policy needs feature format 13.
+  /// Whether a conflict stops the job from publishing. Such a policy requires the store's data
+  /// format to be at least 13.
   public boolean enforced() {
     return mode != Mode.ALWAYS;
   }

@@ -15,7 +15,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/// Encodes the rows of a `--rows` parameter table as the labels of a job's inputs. Pure.
+/// Encodes the rows of a parameter table as the labels of a job's inputs. With `--rows`, a job runs
+/// its command once for each row, with the cells as environment variables.
 ///
 /// A label lists the row's cells, sorted by column name: `dose=5,seed=1`. In values, `%`, `,`, `/`,
 /// `\` and control characters are percent-encoded. The second of two identical rows gets the suffix
@@ -122,7 +123,7 @@ public final class ParameterRows {
     return cells;
   }
 
-  /// The name of a row's own output.
+  /// Returns the name of the output file for the row with this label.
   public static String fileName(String label) {
     byte[] bytes = label.getBytes(UTF_8);
     return bytes.length <= NAME_BYTES

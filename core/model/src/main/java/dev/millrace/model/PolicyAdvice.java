@@ -7,7 +7,8 @@ import java.util.Optional;
 /// Explains a storage policy's space cost and fault tolerance to users, and recommends a policy for
 /// a cluster.
 public final class PolicyAdvice {
-  /// On fewer machines, stripes survive fewer losses than `auto` does.
+  /// The number of machines needed for two parity shards. On fewer machines, erasure coding
+  /// survives fewer machine losses than the default `auto` policy of up to three copies.
   private static final int MACHINES_FOR_TWO_PARITIES = 4;
 
   private PolicyAdvice() {}

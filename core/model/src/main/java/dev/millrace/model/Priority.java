@@ -4,8 +4,8 @@ import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
 import java.util.Locale;
 
-/// How urgent a job is compared with others. It decides which share of a worker the job gets. A job
-/// of low priority still makes progress beside any number of other jobs.
+/// How urgent a job is compared with others. It determines the job's share of a worker's time. A
+/// low-priority job still makes progress, however many other jobs are running.
 public enum Priority {
   LOW,
   NORMAL,

@@ -5,12 +5,14 @@ import dev.millrace.base.MillraceException;
 import java.util.List;
 import java.util.Optional;
 
-/// What a job runs.
+/// What a job runs: either an `Instruction` (a built-in or plug-in program, including SQL queries)
+/// or an `Executable` (a shell command). A job's input is split into *pieces*, and each task runs
+/// the program on one piece.
 public sealed interface Program {
   /// The name of the instruction that runs a query.
   String SQL = "sql";
 
-  /// The name of the instruction that analyses a recording.
+  /// The name of the instruction that analyses a patient-monitor recording.
   String ANALYSIS = "recording";
 
   /// The suffix of the error message for a query that has hit a resource limit.
@@ -37,7 +39,7 @@ public sealed interface Program {
     return this instanceof Instruction named && named.name().equals(SQL);
   }
 
-  /// Whether the program is a [Step] of a pipeline.
+  /// Whether the program is a workflow [Step].
   default boolean isStep() {
     return settings().step().isPresent();
   }
@@ -62,9 +64,10 @@ public sealed interface Program {
     return this;
   }
 
-  /// A program built into Millrace.
+  /// A program that is built into Millrace or provided by a plug-in.
   ///
-  /// @param arguments as typed; the instruction has checked them
+  /// @param arguments the arguments as the user typed them. The instruction has already validated
+  ///   them
   record Instruction(String name, List<String> arguments, ProgramSettings settings)
       implements Program {
     public Instruction {
@@ -210,7 +213,7 @@ public sealed interface Program {
     }
   }
 
-  /// A file or folder that is shipped with an executable.
+  /// A local script, tool or folder that is sent to the workers with an executable (`--ship`).
   ///
   /// @param name the file name that the program sees, without a parent folder
   /// @param content the stored object, whose key is its digest

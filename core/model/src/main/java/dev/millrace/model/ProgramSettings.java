@@ -367,7 +367,8 @@ public record ProgramSettings(
     return !headerPrefix.isEmpty() || keepBraces || !companions.isEmpty();
   }
 
-  /// The versions of all files of [#with], and that of the environment.
+  /// Returns the exact versions of all `--with` files, and of the environment archive if it has
+  /// been pinned to one.
   public List<ObjectRef> withVersions() {
     return Stream.concat(
             with.stream().flatMap(files -> files.versions().stream()),
@@ -454,7 +455,8 @@ public record ProgramSettings(
     if (!callGroup.isEmpty()) {
       words.add("--call-group=" + callGroup);
     }
-    // The results of steps are never recorded, so their words needn't tell them apart.
+    // The results of workflow steps are never recorded for reuse, so this text needn't distinguish
+    // between steps.
     step.ifPresent(one -> words.add("--step=" + one.name()));
     return words;
   }

@@ -4,12 +4,14 @@ import dev.millrace.base.Check;
 import dev.millrace.plugin.Split;
 import java.util.List;
 
-/// The properties of a program and its arguments that the balancer needs to plan a job without
-/// having the program's code. See decision 37.
+/// The properties of a program and its arguments that the balancer (job scheduler) needs to plan a
+/// job without having the program's code. A worker that has the code supplies them. See decision
+/// 37.
 ///
 /// @param digest the digest of the program, without its arguments
+/// @param split how the input may be divided into pieces for the tasks
 /// @param mostInputs the maximum number of inputs that a job may have
-/// @param notLimited the resources that the worker that described the program can't limit for it
+/// @param notLimited the resources whose limits that worker can't enforce for this program
 public record ProgramTraits(
     Sha256 digest, Split split, ResultKind resultKind, int mostInputs, List<String> notLimited) {
   /// How the job's result is assembled from the results of its pieces.

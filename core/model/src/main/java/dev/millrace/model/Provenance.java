@@ -8,14 +8,17 @@ import java.util.Optional;
 /// @param program the digest of the program, without its arguments
 /// @param result the key under which the result is recorded for reuse, derived from the program,
 ///   arguments and inputs. It is absent if the job runs without reuse
-/// @param reusedFrom the job that computed the result, if this job reused a recorded one. The
-///   inputs are then listed only in that job's spec
-/// @param tookFrom the job whose results for unchanged inputs were reused
+/// @param reusedFrom the job that computed the result, if this job reused a whole recorded result.
+///   The inputs are then listed only in that job's spec
+/// @param tookFrom an earlier job from which this job took part of its result: the outputs for the
+///   inputs that hadn't changed
 /// @param nodes the nodes that computed the result, ordered by id; empty until the result is
 ///   published
-/// @param notLimited the resources that the job's machine can't limit for programs, such as
-///   `processors`
-/// @param notes remarks for the user about the command's runs; empty until the result is published
+/// @param notLimited the resources whose limits the job's machine couldn't enforce, such as
+///   `processors` (CPU)
+/// @param volunteers how much of the result was computed by volunteer PCs
+/// @param notes remarks for the user about the command's executions; empty until the result is
+///   published
 @SuppressWarnings("InlineMeSuggester") // the deprecated constructors stay for good
 public record Provenance(
     Sha256 program,

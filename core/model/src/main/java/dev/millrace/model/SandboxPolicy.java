@@ -9,7 +9,7 @@ import java.util.Optional;
 /// @param restrictedCommands whether ordinary accounts and rules may run commands at the restricted
 ///   level
 public record SandboxPolicy(SandboxLevel minimum, boolean restrictedCommands) {
-  /// The policy of a store that has none recorded, because an earlier release created it.
+  /// The policy of a store that was created by an earlier release, and so has no policy recorded.
   public static final SandboxPolicy FULL_ONLY = new SandboxPolicy(SandboxLevel.FULL, false);
 
   public static final SandboxPolicy NEW_STORE = new SandboxPolicy(SandboxLevel.NONE, false);

@@ -2,10 +2,12 @@ package dev.millrace.model;
 
 import java.util.List;
 
-/// The combined result of several scrubs.
+/// The combined result of one or more scrubs. A scrub is an integrity check that reads all of a
+/// node's stored chunks.
 ///
 /// @param damaged one line per damaged chunk, giving its file and offset. A very long list is
-///   truncated. Whenever damage remains, the list has more than `repaired` lines
+///   truncated. If any damage remains unrepaired, the list has more than `repaired` lines, even
+///   when truncated
 /// @param repaired how many of the listed chunks were replaced with a copy from another node
 /// @param damagedCount the total number of damaged chunks, whether listed or not
 /// @param repairedCount the total number of chunks that were replaced

@@ -3,16 +3,13 @@ package dev.millrace.model;
 import dev.millrace.base.Check;
 import java.util.Optional;
 
-/// One shard position in an erasure-coded volume. The data shards come first, followed by the
-/// parity shards.
+/// One shard position in an erasure-coded volume (a group of chunks that are stored on the same
+/// nodes). Each chunk is split into k data shards and m parity shards. The data shards come first.
 ///
-/// A storage node keeps the shards for one position in a separate local volume, under their chunks'
-/// local numbers, so a shard can't be mistaken for one of another position or policy. The local
-/// volume's number encodes the policy and the position:
-///
-/// ```
-/// bits 62-60  m      bits 59-56  k − 1      bits 55-48  position      bits 47-0  striped volume
-/// ```
+/// A storage node keeps all shards for one position in a separate local volume, where each has the
+/// same local number as its chunk. A shard therefore can't be mistaken for one of another position
+/// or policy. The local volume's number encodes the policy and the position: bits 62-60 hold m,
+/// bits 59-56 hold k − 1, bits 55-48 hold the position, and bits 47-0 hold the catalog's volume id.
 ///
 /// @param volume the volume's id as it appears in the catalog and in manifests
 public record Shard(VolumeId volume, StoragePolicy.Erasure policy, int index) {

@@ -17,11 +17,11 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// One step of a pipeline: a command that sees stored files and folders at paths of its choice, as
-/// with `docker run`. It runs once, and one commit publishes what it changed, whatever its exit
-/// status. See decisions 254 and 255.
+/// One step of a workflow: a command that runs in a container image, as with `docker run`. Its
+/// *binds* mount stored files and folders at paths of its choice. It runs once, and one commit
+/// publishes what it changed, whatever its exit status. See decisions 254 and 255.
 ///
-/// @param name a label for people, or empty
+/// @param name a display name, or empty
 /// @param run identifies the workflow run that the step belongs to, or empty
 /// @param entrypoint replaces the image's entry point, and discards the image's default arguments
 /// @param arguments follow the entry point. If there are none, the image's defaults are used
@@ -48,7 +48,7 @@ public record Step(
   /// with the share of a worker's memory that corresponds to the step's cores.
   public static final long ANY_MEMORY = 1L << 50;
 
-  /// The limits of a step that asks for nothing else.
+  /// The limits of a step that doesn't specify any.
   public static final TaskLimits DEFAULT_LIMITS = limits(1000, ANY_MEMORY);
 
   private static final int MAX_BINDS = 10_000;
@@ -135,8 +135,8 @@ public record Step(
         0);
   }
 
-  /// The limits of a step with these cores and this memory. The others are wide enough for real
-  /// tools: seven days, 4,096 threads, and 1 TiB each of scratch space and output.
+  /// Returns the limits of a step with these cores and this memory. The other limits are generous
+  /// enough for real tools: seven days, 4,096 threads, and 1 TiB each of scratch space and output.
   ///
   /// @param memoryBytes may be [#ANY_MEMORY]
   public static TaskLimits limits(int milliCores, long memoryBytes) {

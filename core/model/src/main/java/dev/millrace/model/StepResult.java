@@ -3,11 +3,11 @@ package dev.millrace.model;
 import java.util.Collection;
 import java.util.List;
 
-/// How the command of a [Step] ended.
+/// The outcome of a workflow [Step]'s command.
 ///
 /// @param exitStatus 128 plus the signal's number if a signal killed the command
-/// @param changed at most 32 keys in the bucket of the writable binds that together cover every
-///   change. A key that is empty or ends with `/` stands for everything below it
+/// @param changed a summary of the files that the step changed, as at most 32 keys in the bucket
+///   that it may write to. A key that is empty or ends with `/` stands for everything below it
 public record StepResult(int exitStatus, long stdoutBytes, long stderrBytes, List<String> changed) {
   private static final int MAX_CHANGED = 32;
 

@@ -6,7 +6,9 @@ import dev.millrace.base.Text;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// How the bytes of a bucket are stored redundantly.
+/// How the bytes of a bucket are stored redundantly. Chunks are grouped into volumes, and a
+/// volume's *members* are the nodes that each store one copy or shard of its chunks. A *failure
+/// domain* is a machine, rack or zone whose nodes could fail together.
 public sealed interface StoragePolicy {
   /// The default policy of a cluster.
   StoragePolicy AUTO = new Auto();
@@ -111,7 +113,8 @@ public sealed interface StoragePolicy {
     }
   }
 
-  /// Reed-Solomon: `data` + `parity` volumes, each on a different node.
+  /// Reed-Solomon erasure coding, with `data` + `parity` shards of each chunk, each on a different
+  /// node.
   record Erasure(int data, int parity) implements StoragePolicy {
     public static final int MOST_PARITY = 4;
 

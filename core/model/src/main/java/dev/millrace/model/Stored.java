@@ -75,7 +75,7 @@ public record Stored(
     this(sizeBytes, etag, content, key, metadata, producer, FileAttributes.NONE);
   }
 
-  /// Describes bytes that have no user metadata, no file attributes and no details of S3.
+  /// Describes content that has no user metadata, file attributes or S3 attributes.
   public static Stored plain(
       long sizeBytes, String etag, Content content, WrappedKey key, Optional<JobId> producer) {
     return new Stored(
@@ -99,7 +99,8 @@ public record Stored(
     return new Stored(sizeBytes, etag, content, key, other, producer, file, details);
   }
 
-  /// Returns a copy with another wrapping of its data key.
+  /// Returns a copy with `other` as its wrapped data key: the same data key, encrypted with a
+  /// different master key.
   public Stored with(WrappedKey other) {
     return new Stored(sizeBytes, etag, content, other, metadata, producer, file, details);
   }

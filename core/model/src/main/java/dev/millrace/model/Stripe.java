@@ -3,9 +3,10 @@ package dev.millrace.model;
 import dev.millrace.base.Check;
 import dev.millrace.base.Limits;
 
-/// The layout of one chunk's shards. Each data shard consists of consecutive whole frames, so it
-/// can be read without decoding. The first data shard is the longest, and the parity shards have
-/// the same length. In a small chunk, the last data shards are empty.
+/// The layout of one erasure-coded chunk's shards. A chunk is encrypted in fixed-size blocks called
+/// *frames*. Each data shard consists of consecutive whole frames, so it can be read without
+/// decoding. The first data shard is the longest, and the parity shards have the same length. In a
+/// small chunk, the last data shards are empty.
 ///
 /// For example, `erasure(4,2)` splits 10 frames into shards of 3, 3, 3 and 1 frames, and adds two
 /// parity shards of 3 frames.

@@ -5,14 +5,16 @@ import dev.millrace.base.ErrorMessage;
 import java.util.List;
 import java.util.Optional;
 
-/// Describes a failed task attempt for the user.
+/// Describes a failed task attempt for the user. A task processes one *piece* of the input of a job
+/// stage.
 ///
 /// @param attempt the attempt number, starting at 1
 /// @param inputOffset the offset of the task's piece in its stage's input
 /// @param inputBytes the length of the piece
 /// @param message a message of the form `what: why: what to do`
 /// @param log the end of the attempt's standard error
-/// @param errorInfo absent if the failure was recorded before feature format 13
+/// @param errorInfo the machine-readable error code and details, or absent if the failure was
+///   recorded before data format 13
 public record TaskFailure(
     TaskId task,
     int attempt,

@@ -2,8 +2,9 @@ package dev.millrace.model;
 
 import dev.millrace.base.Check;
 
-/// A file that a task has written but that is not yet published. Its content is stored in the next
-/// `extents` extents of the task's output.
+/// A file that a task has written but that is not yet published. The task's output stores the
+/// contents of all its files in order, so this file's content is in the `extents` extents (chunks)
+/// that follow those of the previous file.
 ///
 /// @param name the path relative to the job's output prefix, such as `a/b.txt`
 /// @param version the version id under which the chunks were written and the file will be published

@@ -7,10 +7,10 @@ import java.util.Comparator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// A task within its job. Ordered by stage, then by task.
+/// Identifies a task within its job. Ordered by stage, then by task.
 ///
-/// @param stage the stage of the job, 0 for the pieces of its input
-/// @param task position in the order of the stage's output, from 0
+/// @param stage the stage of the job. Stage 0 processes the job's input
+/// @param task the task's position in the order of the stage's output, from 0
 public record TaskId(int stage, int task) implements Comparable<TaskId> {
   /// The maximum number of stages in a job.
   public static final int STAGES = 1 << 7;
@@ -49,7 +49,7 @@ public record TaskId(int stage, int task) implements Comparable<TaskId> {
     return ORDER.compare(this, other);
   }
 
-  /// Returns `7` for a piece of the input, `1.7` for a task of a later stage.
+  /// Returns `7` for task 7 of stage 0, and `1.7` for task 7 of stage 1.
   @Override
   public String toString() {
     return stage == 0 ? Integer.toString(task) : stage + "." + task;

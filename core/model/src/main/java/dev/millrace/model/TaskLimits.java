@@ -4,8 +4,9 @@ import dev.millrace.base.ByteUnits;
 import dev.millrace.base.MillraceException;
 import java.util.concurrent.TimeUnit;
 
-/// The resources that an executable may use in one task. A task that hits a limit is retried once
-/// with the limits doubled. Only the output limit applies to instructions.
+/// The resources that a shell command may use in one task. A task that hits a limit is retried once
+/// with the limits doubled. For instructions (built-in and plug-in programs), only the output limit
+/// applies.
 ///
 /// @param memoryBytes the total memory of the task's processes, including scratch files that are
 ///   kept in memory
@@ -14,7 +15,8 @@ import java.util.concurrent.TimeUnit;
 /// @param scratchBytes the total size of the scratch files. They are stored on disk if this exceeds
 ///   `memoryBytes`
 /// @param outputBytes the size of the output
-/// @param timeMillis the elapsed time, not counting time during which the task has no slot
+/// @param timeMillis the elapsed time, not counting time during which the task waits for a worker
+///   slot
 public record TaskLimits(
     long memoryBytes,
     int processes,

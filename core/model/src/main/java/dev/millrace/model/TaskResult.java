@@ -5,16 +5,17 @@ import dev.millrace.base.Bytes;
 import java.util.Map;
 import java.util.Optional;
 
-/// The result of a finished task. It refers to the task's output rather than containing it.
+/// The result of a finished task, which processed one *piece* of the input of a job stage. It
+/// refers to the task's output rather than containing it.
 ///
 /// @param inputOffset the offset of the task's piece in its stage's input
 /// @param inputBytes the length of the piece
-/// @param output the task's encrypted part of the stage's output. It has no extents if the task
-///   wrote nothing
+/// @param output the chunks with the task's encrypted part of the stage's output. It is empty if
+///   the task wrote nothing
 /// @param counters the counters that the program returned, by name
 /// @param state a value for the step that combines the results, such as the state of a digest
 /// @param slot the worker slot in which the task last ran, starting at 1, or 0 if unknown
-/// @param evidence the verification status, present only in a job that uses volunteers
+/// @param evidence whether the result was verified, present only in a job that uses volunteer PCs
 @SuppressWarnings("InlineMeSuggester") // the deprecated constructors stay for good
 public record TaskResult(
     TaskId id,

@@ -11,7 +11,7 @@ public final class UploadPart {
 
   private UploadPart() {}
 
-  /// The metadata of a part of a file in this bucket.
+  /// Returns the metadata for a part of a file that will be stored in the bucket `target`.
   public static Map<String, String> metadata(BucketName target) {
     return Map.of(TARGET, target.value());
   }

@@ -3,7 +3,8 @@ package dev.millrace.model;
 import dev.millrace.base.Check;
 import java.util.List;
 
-/// A volume's entry in the catalog's volume map.
+/// A volume's entry in the catalog. A volume is a group of chunks that are stored on the same
+/// nodes, and replicated and repaired together.
 ///
 /// @param members the nodes that store the volume. They all hold the same chunks, unless it is
 ///   [#striped]

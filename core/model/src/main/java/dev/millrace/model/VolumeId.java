@@ -3,7 +3,8 @@ package dev.millrace.model;
 import dev.millrace.base.Check;
 import dev.millrace.base.Text;
 
-/// The number of a volume. The catalog assigns them from 1.
+/// The number of a volume (a group of chunks that are stored on the same nodes). The catalog
+/// assigns the numbers, starting at 1.
 public record VolumeId(long value) implements Comparable<VolumeId> {
   public VolumeId {
     Check.that(value > 0, "volume id %d", value);

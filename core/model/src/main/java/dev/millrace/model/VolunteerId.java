@@ -2,8 +2,8 @@ package dev.millrace.model;
 
 import dev.millrace.base.Id128;
 
-/// Identifies a volunteer's token. The id is not a secret. Each connection that uses the token has
-/// its own [NodeId].
+/// Identifies the token of a volunteer, a PC that contributes spare CPU time to jobs. The id is not
+/// a secret. Each connection that uses the token has its own [NodeId].
 public record VolunteerId(Id128 value) {
   /// Reads the 32 hexadecimal digits of [#toString].
   public static VolunteerId parse(String text) {

@@ -9,7 +9,7 @@ import java.math.BigDecimal;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/// Limits on the resources that a PC's owner lends as a volunteer.
+/// Limits on the resources that a volunteer PC contributes to jobs, as set by the PC's owner.
 ///
 /// @param cores the CPU limit, in cores
 /// @param memoryBytes the resident memory of the whole process

@@ -2,15 +2,17 @@ package dev.millrace.model;
 
 import java.util.Locale;
 
-/// Whether a job uses volunteers, and how many of their results are verified.
+/// Whether a job uses volunteers (PCs that contribute spare CPU time), and how many of their task
+/// results are verified by computing them again.
 public enum VolunteerUse {
   NONE,
-  /// Every piece from a new volunteer is verified, as is a random sample from a trusted volunteer.
+  /// Every result from a new volunteer is verified, as is a random sample of those from a trusted
+  /// volunteer.
   SAMPLE,
-  /// Every piece is checked.
+  /// Every result is verified.
   ALL;
 
-  /// Whether volunteers may get pieces.
+  /// Whether volunteers may run the job's tasks.
   public boolean wanted() {
     return this != NONE;
   }

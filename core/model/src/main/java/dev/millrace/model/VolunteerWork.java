@@ -3,10 +3,10 @@ package dev.millrace.model;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// How much of a job's result was computed by volunteers.
+/// How much of a job's result was computed by volunteers (PCs that contribute spare CPU time).
 ///
-/// @param pieces the number of pieces that volunteers computed
-/// @param unchecked how many of those pieces were computed only once
+/// @param pieces the number of tasks that volunteers ran
+/// @param unchecked how many of those tasks ran only once, so that their results weren't verified
 public record VolunteerWork(int pieces, int unchecked) {
   public static final VolunteerWork NONE = new VolunteerWork(0, 0);
 
@@ -23,7 +23,8 @@ public record VolunteerWork(int pieces, int unchecked) {
     return new VolunteerWork(pieces + other.pieces, unchecked + other.unchecked);
   }
 
-  /// Describes the share in a phrase for people.
+  /// Describes the volunteers' contribution for users, such as `12 tasks from volunteers, 3 not
+  /// checked`.
   public String describe() {
     return "%s%s from volunteers, %s not checked"
         .formatted(pieces, pieces == 1 ? " task" : " tasks", unchecked);

@@ -12,7 +12,8 @@ import java.util.List;
 /// @param versions the exact versions of the files. In a request this is empty, which means the
 ///   current versions
 public record WithFiles(BucketName bucket, String path, List<ObjectRef> versions) {
-  /// The maximum total number of `--with` files in a job. Every task order lists them all.
+  /// The maximum total number of `--with` files in a job. It is limited because the message that
+  /// assigns each task lists them all.
   public static final int MOST_FILES = 25_000;
 
   /// The maximum number of versions that a job's progress report lists.
@@ -60,7 +61,8 @@ public record WithFiles(BucketName bucket, String path, List<ObjectRef> versions
 
   /// Whether a version is among the program's [ProgramSettings#withVersions].
   public static boolean include(Program program, ObjectRef version) {
-    // This is asked for each file that a command opens, and the versions are usually sorted.
+    // Try a binary search first, because this is called for each file that a command opens, and the
+    // versions are usually sorted.
     for (WithFiles files : program.settings().with()) {
       if (version.key().value().startsWith(files.path)) {
         int index =

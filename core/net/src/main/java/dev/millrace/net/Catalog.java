@@ -17,8 +17,9 @@ public interface Catalog extends AutoCloseable {
   <R> R execute(CatalogCommand<R> command);
 
   /// Runs a linearizable query, which sees every command that was acknowledged before the call.
-  /// Within a [dev.millrace.base.ReadScope], it sees the commands from before the scope began, and
-  /// those that the caller has learned of since.
+  /// Within a [dev.millrace.base.ReadScope], which lets the queries of one request share a
+  /// freshness check, the guarantee is weaker: the query sees the commands from before the scope
+  /// began, and those that the caller has learned of since.
   <R> R query(CatalogQuery<R> query);
 
   @Override

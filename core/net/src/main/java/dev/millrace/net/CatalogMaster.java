@@ -30,7 +30,8 @@ public interface CatalogMaster extends AutoCloseable {
   <R> R query(CatalogQuery<R> query);
 
   /// Runs a query, reusing `barrier` if this master's replica has already passed it. Otherwise the
-  /// query passes a new read barrier, and records it in `barrier`.
+  /// query passes a new read barrier, and records it in `barrier`. A read barrier confirms that the
+  /// replica has applied everything that was committed before it.
   default <R> R query(CatalogQuery<R> query, ReadBarrier barrier) {
     barrier.set(Optional.empty());
     return query(query);

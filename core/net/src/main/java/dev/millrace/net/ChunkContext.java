@@ -13,7 +13,8 @@ import java.util.concurrent.TimeUnit;
 ///
 /// @param deadlineNanos when the caller abandons a call that has made no progress at all, on this
 ///   machine's [Clock#nanoTime]
-/// @param epoch the epoch of the chunk's volume, as far as the caller knows
+/// @param epoch the version number of the volume's catalog entry, as far as the caller knows.
+///   Storage nodes reject writes with an outdated epoch
 /// @param forRepair whether the call is background work that no user is waiting for
 public record ChunkContext(
     long deadlineNanos, long epoch, CallProgress progress, boolean forRepair) {

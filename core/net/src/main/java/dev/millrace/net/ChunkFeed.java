@@ -5,8 +5,10 @@ import dev.millrace.model.ChunkId;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 
-/// A chunk or shard whose first encrypted frames can be sent while the writer is still receiving
-/// the later ones. Only one thread at a time may read it, but any thread may call [#isComplete].
+/// A chunk or shard that is streamed to storage nodes while the writer is still receiving it. A
+/// chunk is encrypted in blocks called *frames*, and the first frames can be sent before the later
+/// ones arrive. A *member* is a storage node that holds the chunk's volume. Only one thread at a
+/// time may read the feed, but any thread may call [#isComplete].
 public interface ChunkFeed {
   /// The result of streaming a chunk to one member of its volume, if the member didn't fail.
   enum Outcome {
@@ -38,6 +40,7 @@ public interface ChunkFeed {
   /// Returns an encrypted frame, which must be available. The buffer is valid until the next call.
   ByteBuffer frame(int frame);
 
-  /// Returns the chunk's recovery header. The feed must be complete.
+  /// Returns the chunk's recovery header, from which the catalog can be rebuilt. The feed must be
+  /// complete.
   Bytes recovery();
 }

@@ -11,6 +11,6 @@ public interface ChunkReaders {
   /// Reports that no chunk is being read.
   ChunkReaders NONE = _ -> Set.of();
 
-  /// Selects the chunks that a reader needs, or may need.
+  /// Returns those of `chunks` that a reader needs, or may need.
   Set<ChunkId> among(List<ChunkId> chunks);
 }

@@ -59,12 +59,13 @@ public interface ChunkService {
   /// Returns a chunk's metadata, or empty if the node doesn't have the chunk.
   Optional<ChunkInfo> stat(ChunkContext context, ChunkId id);
 
-  /// Reads a chunk as it was put, every CRC32C verified; absent when the node doesn't have it.
+  /// Reads a whole encrypted chunk and verifies its CRC32C checksums. Returns empty if the node
+  /// doesn't have the chunk.
   default Optional<EncryptedChunk> readWhole(ChunkContext context, ChunkId id) {
     return stat(context, id).map(info -> readWhole(context, info));
   }
 
-  /// Reads a chunk that [#stat] has found, as it was put.
+  /// Reads the whole of an encrypted chunk that [#stat] has found.
   default EncryptedChunk readWhole(ChunkContext context, ChunkInfo info) {
     byte[] encrypted = new byte[EncryptedChunk.encryptedLength(info.plainBytes())];
     int length =

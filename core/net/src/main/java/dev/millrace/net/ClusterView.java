@@ -13,11 +13,12 @@ public interface ClusterView {
   /// number has been granted.
   int generation();
 
-  /// The newest cluster map that this node has. Just after startup, this is the map saved in its
-  /// home.
+  /// The newest cluster map (the list of members, with their roles and states) that this node has.
+  /// Just after startup, this is the map saved in its data directory.
   ClusterMap map();
 
-  /// The members that the map lists as open, but that this node can't connect or send data to.
+  /// The members that the map lists as connected to the leader, but that this node can't connect or
+  /// send data to.
   default Set<NodeId> unreachable() {
     return Set.of();
   }
@@ -27,8 +28,8 @@ public interface ClusterView {
     return Partitions.NONE;
   }
 
-  /// The leader's time in milliseconds since 1970, estimated from its last heartbeat echo and this
-  /// node's monotonic clock.
+  /// The leader's time in milliseconds since 1970, estimated from the leader's last heartbeat
+  /// response and this node's monotonic clock.
   long leaderMillis();
 
   /// Calls the listener after each new map, and when the partitions change. The listener must not

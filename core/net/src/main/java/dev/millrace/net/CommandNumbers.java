@@ -5,20 +5,19 @@ import dev.millrace.base.Id128;
 import dev.millrace.model.catalog.CommandId;
 import java.util.BitSet;
 
-/// Assigns sequence numbers to the commands of one session, and tracks which of them have
-/// completed. Thread-safe.
+/// Assigns sequence numbers to the catalog commands of one session, and tracks which of them have
+/// completed. The catalog uses the numbers to execute a resent command only once. Thread-safe.
 final class CommandNumbers {
   private final Id128 session;
 
   @GuardedBy("this")
   private long last;
 
-  /// The lowest number still awaiting a response. It exceeds [#last] if all commands have
-  /// completed.
+  /// The lowest number still awaiting a response. It exceeds `last` if all commands have completed.
   @GuardedBy("this")
   private long lowestPending = 1;
 
-  /// The completed numbers above [#lowestPending], modulo [CommandId#WINDOW].
+  /// The completed numbers above `lowestPending`, modulo [CommandId#WINDOW].
   @GuardedBy("this")
   private final BitSet completed = new BitSet(CommandId.WINDOW);
 

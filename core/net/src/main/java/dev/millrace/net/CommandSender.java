@@ -52,9 +52,11 @@ public final class CommandSender {
     try {
       return executeInSession(command);
     } finally {
-      // Other threads may learn of a change through a cache, a lock or a result, so all read
-      // barriers expire. Uploads are the exception: only their own client is told, and a busy
-      // gateway commits too many to expire all barriers each time.
+      // A request may reuse a read barrier (its check that the catalog replica is up to date) for
+      // several queries. Other threads may learn of this change through a cache, a lock or a
+      // result, so all their barriers must expire. An upload expires only the caller's barrier:
+      // only its own client is told, and a busy gateway commits too many uploads to expire all
+      // barriers each time.
       if (isUpload(command)) {
         ReadScope.expire();
       } else {

@@ -52,7 +52,8 @@ public final class ExpiringCache<K, V> {
 
   /// Loads and caches the value, even if one is already cached.
   public V reload(K key, Function<K, V> read) {
-    // If the query reuses an earlier read barrier, the value is as old as that barrier.
+    // A query may reuse the request's earlier read barrier (its check that the catalog replica is
+    // up to date). The value is then as old as that barrier.
     long sinceNanos = clock.nanoTime() - ReadScope.lagNanos();
     long present = generation.get();
     V value = ReadScope.call(() -> read.apply(key));

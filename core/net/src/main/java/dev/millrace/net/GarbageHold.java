@@ -5,7 +5,7 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 
 /// Suspends garbage collection while a backup reads a snapshot whose files may be deleted in the
-/// meantime. The hold is a general record, so it survives a leader change.
+/// meantime. The hold is a record in the catalog, so it survives a leader change.
 ///
 /// A backup takes the hold before its snapshot, and the collector checks for the hold after listing
 /// garbage. A chunk that is freed is therefore never part of a snapshot that is being read.

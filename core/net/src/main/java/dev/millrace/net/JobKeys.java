@@ -7,9 +7,9 @@ import dev.millrace.model.TaskResult;
 import dev.millrace.model.WrappedKey;
 import dev.millrace.model.task.TaskOrder;
 
-/// The key operations that a balancer delegates to the leader, because the balancer has no keys of
-/// its own. Thread-safe; calls block, and fail with UNAVAILABLE or TIMEOUT if there is no leader.
-/// See decision 32.
+/// The key operations that a balancer (job scheduler) delegates to the leader, because the balancer
+/// has no master keys. Thread-safe; calls block, and fail with UNAVAILABLE or TIMEOUT if there is
+/// no leader. See decision 32.
 public interface JobKeys {
   /// A random key for the output of a new job, wrapped by the master key.
   WrappedKey newSessionKey();

@@ -22,17 +22,17 @@ public final class JobSources {
     return find(catalog, input, "input", "restore it or name an older version");
   }
 
-  /// A file that was shipped with a program. Fails as [#input].
+  /// Finds a script or tool that was sent with a program (`--ship`). Fails like [#input].
   public static StoredVersion shipped(Catalog catalog, ObjectRef file) {
     return find(catalog, file, "shipped file", "ship it again");
   }
 
-  /// A file of `--with`. Fails as [#input].
+  /// Finds an additional file that a command may read (`--with`). Fails like [#input].
   public static StoredVersion with(Catalog catalog, ObjectRef file) {
     return find(catalog, file, "--with", "restore it or leave it out");
   }
 
-  /// The archive of an environment. Fails as [#input].
+  /// Finds the archive of a software environment. Fails like [#input].
   public static StoredVersion environment(Catalog catalog, ObjectRef archive) {
     return find(catalog, archive, "environment", "add it again");
   }
@@ -64,7 +64,7 @@ public final class JobSources {
   }
 
   private static ObjectRef present(Catalog catalog, ObjectRef ref) {
-    // A master of release 0.3 has no such records, and denies a balancer access to them.
+    // A master of release 0.3 has no records of moves, and denies a balancer access to them.
     return Failures.emptyOn(Failures.USER_ERRORS, () -> MoveRecord.present(catalog::query, ref))
         .orElse(ref);
   }

@@ -4,7 +4,8 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The workers of a standalone node: its own worker and those of volunteers. Thread-safe.
+/// The workers of a standalone node: its own worker, and those of volunteers (PCs that contribute
+/// spare CPU time). Thread-safe.
 public final class LocalWorkers implements Workers {
   @GuardedBy("this")
   private final List<Worker> workers = new ArrayList<>();
@@ -12,7 +13,8 @@ public final class LocalWorkers implements Workers {
   @GuardedBy("this")
   private final List<Workers.Listener> listeners = new ArrayList<>();
 
-  /// Offers a worker until the registration is closed. Its offer must not change.
+  /// Makes a worker available to the balancer (job scheduler) until the registration is closed. The
+  /// worker's advertised capacity (`offer`) must not change.
   public synchronized Registration add(Worker worker) {
     workers.add(worker);
     listeners.forEach(listener -> listener.offered(worker));

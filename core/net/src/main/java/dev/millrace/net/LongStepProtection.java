@@ -8,8 +8,9 @@ import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.catalog.Page;
 import java.time.Duration;
 
-/// Protects the output of steps that run for days. The catalog doesn't know a step's chunks until
-/// its commit, so after a day they look like orphans. See decision 255.
+/// Protects the output of workflow steps that run for days. The catalog doesn't know a step's
+/// chunks until the step commits, and garbage collection deletes such unreferenced chunks (orphans)
+/// after a day. See decision 255.
 public final class LongStepProtection {
   /// Half the age at which orphans are deleted, which leaves a wide margin for clock errors.
   private static final Duration LONG = Duration.ofHours(12);

@@ -2,7 +2,8 @@ package dev.millrace.net;
 
 import dev.millrace.model.SandboxPolicy;
 
-/// What a balancer needs to know to decide who may use a sandbox level. Thread-safe; calls block.
+/// What a balancer (job scheduler) needs to know to decide who may use a sandbox level.
+/// Thread-safe; calls block.
 
 public interface SandboxSettings {
   /// The store's current policy.

@@ -15,8 +15,8 @@ import dev.millrace.model.catalog.CatalogQuery;
 import java.util.List;
 import java.util.Optional;
 
-/// The files that a step may read: the paths bound to it, as they were when its job was accepted.
-/// See decision 254.
+/// The files that a workflow step may read: the stored files and folders that are mounted in its
+/// sandbox (its *binds*), as they were when its job was accepted. See decision 254.
 public final class StepSnapshot {
   private StepSnapshot() {}
 

@@ -16,9 +16,10 @@ public interface StorageNodes {
 
   /// How well a node can be reached, the best first.
   enum Reachability {
-    /// The node is reached by a call in this process, which can't be cancelled.
+    /// The node is this standalone process. Calls to it can't be cancelled.
     SELF,
-    /// This node of a cluster. Its calls have deadlines and can be cancelled, like those of others.
+    /// The node is this process, as a member of a cluster. Calls to it have deadlines and can be
+    /// cancelled, like calls to other nodes.
     OWN_DISKS,
     SAME_MACHINE,
     NETWORK,

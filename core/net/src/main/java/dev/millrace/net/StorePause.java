@@ -7,7 +7,7 @@ import dev.millrace.model.catalog.CatalogQuery;
 /// on its own, because it may be a trial restore running beside the original, or weeks out of date.
 public final class StorePause {
 
-  /// The store is paused while this general record exists.
+  /// The store is paused while a catalog record with this kind and `KEY` exists.
   public static final String KIND = "restored-store";
 
   public static final String KEY = "paused";

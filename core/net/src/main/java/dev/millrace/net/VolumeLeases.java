@@ -11,8 +11,9 @@ import dev.millrace.model.VolumeId;
 import java.util.Optional;
 import java.util.Set;
 
-/// Leases writable volumes to writers. The leader decides where volumes are placed and which of
-/// them accept writes. Thread-safe; calls block. See decision 24.
+/// Leases writable volumes to writers. A volume is a group of chunks that are stored on the same
+/// nodes, its *members*. The leader decides where volumes are placed and which of them accept
+/// writes. Thread-safe; calls block. See decision 24.
 public interface VolumeLeases {
   /// Leases a writable volume. Consecutive calls get different volumes where possible, to spread
   /// the load over all disks.

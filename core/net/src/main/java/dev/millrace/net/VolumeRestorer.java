@@ -4,7 +4,8 @@ import dev.millrace.model.Volume;
 import dev.millrace.model.VolumeId;
 import java.util.function.Consumer;
 
-/// Assigns members to a volume of a restored catalog, so that its chunks can be written back.
+/// Assigns storage nodes to a volume (a group of chunks) after a restore from backup, so that its
+/// chunks can be written back.
 @FunctionalInterface
 public interface VolumeRestorer {
 

@@ -8,12 +8,13 @@ import dev.millrace.wire.volume.Inventory;
 import dev.millrace.wire.volume.VolumePart;
 import java.util.List;
 
-/// Manages the volumes of one storage node. Only the leader may call these operations. Thread-safe;
-/// calls block.
+/// Manages the volumes (groups of chunks) of one storage node. Only the leader may call these
+/// operations. Thread-safe; calls block.
 ///
-/// A node remembers each volume's epoch across restarts. A request with an older epoch is rejected
-/// with STALE_EPOCH and changes nothing. Requests are idempotent, so a leader that got no response
-/// repeats them. Other failures are as for [ChunkService].
+/// Each volume has an *epoch*, which the leader increases whenever it changes the volume's state or
+/// nodes. A node remembers each volume's epoch across restarts. A request with an older epoch is
+/// rejected with STALE_EPOCH and changes nothing. Requests are idempotent, so a leader that got no
+/// response repeats them. Other failures are as for [ChunkService].
 public interface VolumeService {
   NodeId node();
 

@@ -12,10 +12,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/// The balancer's access to the stored data about volunteers: their permissions, verdicts and
-/// reputations. Thread-safe; calls block.
+/// The job scheduler's access to the stored data about volunteers (PCs that contribute spare CPU
+/// time): their permissions, their reputations, and the outcomes of verifying their results
+/// (verdicts). Thread-safe; calls block.
 public interface VolunteerLedger {
-  /// The ledger of a balancer that no volunteer can reach.
+  /// The ledger for a scheduler that doesn't support volunteers.
   VolunteerLedger NONE =
       new VolunteerLedger() {
         @Override
@@ -42,7 +43,7 @@ public interface VolunteerLedger {
   /// Stores verdicts, and returns the reputations of all volunteers whose tokens are valid.
   Map<VolunteerId, VolunteerReputation> record(List<VolunteerVerdict> verdicts);
 
-  /// Records which volunteers, if any, contributed unchecked pieces to a job's result. It is called
-  /// before the result is published.
+  /// Records which volunteers, if any, contributed unverified task results to a job. It is called
+  /// before the job's result is published.
   void noteUnchecked(JobId job, Set<VolunteerId> volunteers);
 }

@@ -17,9 +17,10 @@ import dev.millrace.model.task.WorkerOffer;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// Runs tasks, in this process or another. Orders, reports and states are plain values: an order
-/// contains only a program's name, which the worker looks up. Thread-safe. No method waits for a
-/// task, and only the methods that say so wait for the network.
+/// Runs tasks for the balancer (job scheduler), in this process or another. An *attempt* is one
+/// execution of a task. Orders, reports and states are plain values: an order contains only a
+/// program's name, which the worker looks up. Thread-safe. No method waits for a task, and only the
+/// methods that say so wait for the network.
 ///
 /// Every accepted attempt ends with exactly one [TaskReport.Finished] or [TaskReport.Failed]
 /// report. The worker keeps each result until it is released, so that another balancer can adopt
@@ -29,8 +30,9 @@ public interface Worker extends AutoCloseable {
   /// order in which they were accepted.
   WorkerOffer offer();
 
-  /// Checks a program's arguments, and says how its jobs are planned. For a command it tests the
-  /// sandbox, unless that is known to be complete. Waits for the network.
+  /// Validates a program's arguments, and returns what the balancer needs to plan its jobs. For a
+  /// shell command, it also tests the sandbox, unless the sandbox is already known to be complete.
+  /// Waits for the network.
   ///
   /// @throws dev.millrace.base.MillraceException NO_SUCH_PROGRAM, INVALID_ARGUMENT, PLUGIN_FAILED,
   ///   SANDBOX_INCOMPLETE
@@ -72,8 +74,8 @@ public interface Worker extends AutoCloseable {
   /// Cancels the attempts of a job that has ended, and forgets its results and its keys.
   void endJob(JobId job);
 
-  /// Lists the retained results, and the attempts in progress that haven't been cancelled. An
-  /// attempt may both appear here with its result and be reported.
+  /// Lists the retained results, and the attempts in progress that haven't been cancelled. A result
+  /// that is listed here may also arrive as a report.
   List<HeldAttempt> held();
 
   /// Cancels all running tasks and waits for them to stop.

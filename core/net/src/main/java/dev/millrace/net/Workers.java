@@ -3,7 +3,7 @@ package dev.millrace.net;
 import dev.millrace.model.NodeId;
 import java.util.Optional;
 
-/// The workers that a balancer can use. Thread-safe.
+/// The workers that a balancer (job scheduler) can use. Thread-safe.
 public interface Workers {
   /// Receives changes to the set of workers. Calls about one worker arrive in order, also relative
   /// to its reports. A listener may call a worker's non-blocking methods.
@@ -18,10 +18,10 @@ public interface Workers {
     void lost(NodeId node);
   }
 
-  /// Offers the known workers to the listener at once, and then tells it of every change.
+  /// Calls `offered` on the listener for each known worker, and then notifies it of every change.
   Registration watch(Listener listener);
 
-  /// Waits until every live worker has been offered, but at most for a second.
+  /// Waits until listeners have been told of every live worker, but at most for a second.
   default void awaitKnown() {}
 
   /// The node of the balancer itself, in a cluster.

@@ -1,6 +1,6 @@
 package dev.millrace.s3client;
 
-/// A version or delete marker in a listing.
+/// A version or delete marker in a listing from an external S3 server.
 ///
 /// @param id empty in a bucket that never had versions
 /// @param etag without quotes; empty for a delete marker

@@ -35,6 +35,9 @@ public record ObjectListing(
   }
 
   /// Groups the entries by key, and passes each group to `action` once it is complete.
+  ///
+  /// @param begin creates an empty group for a key
+  /// @param add adds an entry to its group
   public <K> void forEachKey(
       Function<String, K> begin, BiConsumer<K, ListedVersion> add, Consumer<K> action) {
     Map<String, K> keys = new LinkedHashMap<>();

@@ -14,8 +14,8 @@ import java.util.regex.Pattern;
 /// @param server the server's URL, without a path
 /// @param bucket empty for all buckets
 public record S3Address(Url server, Optional<String> bucket, String prefix) {
-  /// The backup target variable that gives the point in time, in milliseconds, as of which the
-  /// target is read.
+  /// The name of a backup target's setting that makes Millrace read the target as it was at an
+  /// earlier time. Its value is that time, in milliseconds.
   public static final String AS_OF = "as-of";
 
   private static final Pattern PATH = Pattern.compile("(?:/(?:([^/?#]+)(?:/([^?#]*))?)?)?");

@@ -43,8 +43,8 @@ public final class S3Client {
   /// The pauses between this many attempts take about three minutes.
   static final int ATTEMPTS = 41;
 
-  /// The number of attempts for a server that has never responded, and for attempts that each run
-  /// into [#IDLE_TIMEOUT].
+  /// The lower limit on attempts that applies if the server has never responded, or if the attempts
+  /// run into [#IDLE_TIMEOUT].
   static final int FEW_ATTEMPTS = 5;
 
   /// How many consecutive requests must exhaust their retries to indicate an outage. One isn't
@@ -169,7 +169,7 @@ public final class S3Client {
         });
   }
 
-  /// Sends a request. The caller closes the body of a success.
+  /// Sends a request. If the response is a success, the caller must close its body.
   public Reply send(Request request) {
     return send(request, reply -> reply);
   }

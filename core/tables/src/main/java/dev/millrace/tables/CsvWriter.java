@@ -76,7 +76,7 @@ public final class CsvWriter {
     if (tenths < 0 || tenths > 1_000_000_000 || tenths / 10.0 != value) {
       return cell(plain(value));
     }
-    // Most vital signs have at most one decimal.
+    // Fast path for numbers with at most one decimal place, which covers most vital signs.
     number(tenths / 10);
     if (tenths % 10 != 0) {
       row[length++] = '.';

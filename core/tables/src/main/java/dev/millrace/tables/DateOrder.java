@@ -21,6 +21,9 @@ public final class DateOrder {
   private final Occurrences unclear = new Occurrences();
   private final Set<TimeFormat> onlyValid = EnumSet.noneOf(TimeFormat.class);
   private final Set<TimeFormat> continuous = EnumSet.noneOf(TimeFormat.class);
+
+  /// The order of the latest date whose text shows it, such as one with a month name. It is used if
+  /// at most a tenth of the dates are ambiguous and none of them reveals an order.
   private TimeFormat fixed = TimeFormat.YEAR_FIRST;
   private boolean yearMayBeFirst = true;
   private long dates;

@@ -59,10 +59,16 @@ public record DateText(
       Pattern.compile("(\\d{1,6}):([0-5]\\d(?:[.,]\\d{1,9})?)");
   private static final Pattern REMARK = Pattern.compile("\\([\\p{L} ]+\\)$|\\[\\w+/\\w+]$");
   private static final Pattern PART = Pattern.compile("\\d+|\\p{L}+");
+
+  /// Matches words in a date that are ignored: weekdays, ordinal suffixes, prepositions and unknown
+  /// time zone abbreviations.
   private static final Pattern FILLER =
       Pattern.compile(
           "(?:mon|tues?|wed(?:nes)?|thu(?:rs?)?|fri|sat(?:ur)?|sun)(?:day)?|mo|di|mi|do|fr|sa|so"
               + "|st|nd|rd|th|at|of|de|um|uhr|[年月日]|[a-z]{1,2}[sd]t");
+
+  /// Patterns for the start of each month's name in several European languages, from January to
+  /// December.
   private static final List<Pattern> MONTHS =
       Stream.of(
               "j[aä]n|ene|gen",
@@ -238,7 +244,8 @@ public record DateText(
     }
     long seconds = (hour * 60 + number(match, "m")) * 60 + number(match, "s");
     String fraction = Objects.requireNonNullElse(match.group("f"), "");
-    // After a colon, up to three digits count milliseconds.
+    // A fraction after a colon is a count of milliseconds, so `10:00:00:5` ends in 5 ms rather than
+    // 500 ms.
     boolean millis =
         !fraction.isEmpty()
             && fraction.length() < 3

@@ -30,7 +30,8 @@ public final class DecimalMark {
     this.dialect = dialect;
   }
 
-  /// Counts a row, even if it doesn't fit its header.
+  /// Counts a row, and notes whether it has too many cells because a decimal comma may have split a
+  /// number in two.
   public void addRow(Table.Row row) {
     rows++;
     String text = row.line().text();
@@ -63,6 +64,10 @@ public final class DecimalMark {
         : '.';
   }
 
+  /// Returns a question for the user if the decimal mark is unclear. Besides the cases in the class
+  /// comment, this happens in a comma-separated file whose numbers seem to have decimal commas:
+  /// either within quoted cells, or because more than 5% of the rows have extra cells as a split
+  /// number would cause.
   public Optional<FormatQuestion> question() {
     long marked = points.count() + commas.count();
     if (dialect.decimal().isPresent()) {

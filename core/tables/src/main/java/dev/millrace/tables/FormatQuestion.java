@@ -3,9 +3,10 @@ package dev.millrace.tables;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/// A question for the user about how to interpret an ambiguous file.
+/// A question for the user about how to interpret an ambiguous file, such as whether its dates have
+/// the day first. The user answers with `--answer ID=VALUE`.
 ///
-/// @param id the setting that the answer changes
+/// @param id the setting that the answer changes, such as `clock.format`
 /// @param question the question, including the line and the value that raised it
 public record FormatQuestion(String id, String question, List<Choice> choices) {
   /// One possible answer.

@@ -14,7 +14,7 @@ import org.apache.commons.compress.archivers.zip.ZipFile;
 /// Converts a workbook's cells of type `d` to text cells. They contain ISO 8601 dates (ECMA-376,
 /// part 1, 18.18.11), and the workbook library rejects that type.
 final class IsoDateCells {
-  /// The bytes of ` t="d`. The name of no other type begins with that letter.
+  /// The bytes of ` t="d`, packed into a long. No other cell type's name begins with `d`.
   private static final long ATTRIBUTE = 0x20_74_3d_22_64L;
 
   private IsoDateCells() {}

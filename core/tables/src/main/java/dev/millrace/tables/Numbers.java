@@ -2,14 +2,14 @@ package dev.millrace.tables;
 
 import java.util.regex.Pattern;
 
-/// Reads decimal numbers.
+/// Parses decimal numbers that use either a point or a comma as their decimal mark.
 public final class Numbers {
   private static final Pattern GENERAL =
       Pattern.compile("[-+]?(?:\\d+\\.?\\d*|\\.\\d+)(?:[eE][-+]?\\d{1,3})?");
   private static final int EXACT_DIGITS = 15;
   private static final int MAX_CHARS = 64;
 
-  /// Sums and squares of numbers up to this size stay finite.
+  /// The largest magnitude that is accepted, so that sums and squares of the numbers stay finite.
   private static final double LARGEST = 1e100;
 
   private Numbers() {}
@@ -38,7 +38,7 @@ public final class Numbers {
             : Double.NaN;
       }
     }
-    // Both numbers are exact, so their quotient is rounded correctly.
+    // `digits` and `divisor` are both exact as doubles, so their quotient is correctly rounded.
     return count == 0 ? Double.NaN : (double) (negative ? -digits : digits) / Math.max(1, divisor);
   }
 

@@ -34,7 +34,8 @@ public final class PlainCells extends AbstractList<String> implements RandomAcce
     return Double.isNaN(number) ? Numbers.parse(cells.get(index), mark) : number;
   }
 
-  /// Whether a cell has this text. It accepts any row, like the method above.
+  /// Whether a cell equals `text`. It accepts any row, but avoids creating a string when a
+  /// `PlainCells` row matches.
   public static boolean has(List<String> cells, int index, String text) {
     return (cells instanceof PlainCells plain
             && plain.ends[index] - plain.start(index) == text.length()

@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
 public interface Rows extends Closeable {
   /// The maximum number of lines and characters in one text row.
   record Bounds(int lines, int chars) {
-    /// A stray quote in a recording must not swallow its later rows.
+    /// Tight bounds for recordings of measurements, so that a stray quote can't swallow many of the
+    /// following rows.
     public static final Bounds RECORDING = new Bounds(20, 1 << 18);
 
     /// The bounds for tables with notes and other free text.
@@ -100,7 +101,8 @@ public interface Rows extends Closeable {
       if (!text.isEmpty() && (Character.isLetterOrDigit(text.charAt(0)) || text.charAt(0) == '-')) {
         return false;
       }
-      // Programs write a pair of quotes for an empty cell in a single-column table.
+      // A line with only `""` isn't blank: programs write that for an empty cell in a single-column
+      // table.
       return !text.equals("\"\"") && cells().stream().allMatch(String::isEmpty);
     }
   }

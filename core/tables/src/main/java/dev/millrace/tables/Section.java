@@ -7,13 +7,14 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// The layout of the rows under one header. It decides which rows fit the header, and maps their
-/// cells to the columns of the whole table.
+/// The layout of the rows under one header of a table file, which may have several headers. It
+/// decides which rows fit the header, and maps their cells to the columns of the whole table.
 ///
 /// @param columns the table column for each cell position
 /// @param leastCells the minimum cells per row, which is less than the number of columns if most
 ///   rows omit their last cells
-/// @param paddedCells the length at which a row may end in extra empty cells, or [#ANY]
+/// @param paddedCells the only cell count at which a row may have extra empty cells at its end, or
+///   [#ANY] if every count is allowed
 /// @param tableWidth the number of columns under all headers together
 /// @param inPlace whether the cells are already in the table's column order
 record Section(
@@ -46,7 +47,10 @@ record Section(
             .filter(cells -> cells.size() == usual && TableStart.filledWidth(cells) <= width)
             .count();
     long shorter = own.stream().filter(cells -> cells.size() < width && cells.size() > 1).count();
-    // Trailing empty cells are harmless, unless a decimal comma may have shifted the cells.
+    // If most rows are shorter than the header, accept any row with two cells or more. Trailing
+    // empty cells are harmless, except in a comma-separated file, where a decimal comma may have
+    // shifted the cells. There they are accepted only if 90% of the rows have the same number of
+    // them.
     return new Section(
         IntStream.range(0, width).boxed().toList(),
         shorter * 2 > own.size() && shorter > 2 ? 2 : width,
@@ -76,6 +80,7 @@ record Section(
             && TableStart.filledWidth(cells) <= columns.size());
   }
 
+  /// Returns the cells in the table's column order, or null if the row doesn't fit this header.
   @Nullable List<String> arrange(List<String> cells) {
     if (cells.size() < leastCells || tooLong(cells)) {
       return null;

@@ -16,8 +16,10 @@ final class Separator {
 
   private Separator() {}
 
-  /// Returns the character that splits the most lines into the same number of cells. A comma has
-  /// low priority, because it can be a decimal mark, and a space has the lowest.
+  /// Returns the character that splits the most lines into the same number of cells. A comma can be
+  /// a decimal mark, so it normally has to beat the others by 25%. A space is chosen only if at
+  /// least 80% of the lines lack the best other candidate. A single column of numbers with decimal
+  /// commas gets a semicolon, so that the numbers aren't split.
   static char of(String head) {
     List<String> lines = head.lines().filter(line -> !line.isBlank()).limit(LINES).toList();
     if (lines.stream().filter(DECIMAL_COMMA.asMatchPredicate()).count() * 10 > lines.size() * 8L
@@ -42,8 +44,9 @@ final class Separator {
     return linesOfOneWidth(uncut, ' ') * 2 > lines.size() ? ' ' : best;
   }
 
-  /// Whether a character only separates values within cells. That is assumed if all lines that
-  /// contain it have as many commas as the header line before them.
+  /// Whether a character appears only inside the cells of a comma-separated table, as `;` might in
+  /// a list of values. That is assumed if every line that contains it has as many commas as the
+  /// line before the first such line, which is taken to be the header.
   private static boolean isOnlyInCells(List<String> lines, char character) {
     int first = 0;
     while (first < lines.size() && lines.get(first).indexOf(character) < 0) {

@@ -13,8 +13,9 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// A file's rows under a single list of columns, even if later headers in the file have different
-/// columns or a different order. Immutable.
+/// A table file's rows under a single list of columns. A file may repeat its header, for example
+/// each time a recorder restarts, and later headers may have different columns or a different
+/// order. Immutable.
 public final class Table {
   public static final int MAX_COLUMNS = 4096;
   private static final int MAX_PASSES = 8;
@@ -38,7 +39,7 @@ public final class Table {
     }
   }
 
-  /// A non-empty row. It may be used by any one thread.
+  /// A non-empty row. It may be handed to another thread, but only one thread may use it.
   public static final class Row {
     private final Rows.Line line;
     private final @Nullable Section section;
@@ -124,7 +125,8 @@ public final class Table {
 
   /// Reads the whole file, and returns the table with the columns of all its headers.
   public Table withAllColumns(Runnable check) throws IOException {
-    // A new name can show that an earlier line is a header too.
+    // Repeat until no more columns are found, because a new column name can reveal that an earlier
+    // line is a header too.
     Table table = this;
     for (int pass = 0; pass < MAX_PASSES; pass++) {
       Table wider = table.withColumnsOfHeaders(check);
@@ -228,6 +230,9 @@ public final class Table {
     }
   }
 
+  /// Whether a row in the middle of the file is another header. It must contain no numbers or times
+  /// other than known column names, and must either repeat the first header, have two known names,
+  /// or have one known name and one that the caller expects.
   private boolean isHeader(Rows.Line line) {
     if (start.names().isEmpty() || isPlainlyData(line.text())) {
       return false;

@@ -8,8 +8,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/// The first rows of a general-purpose table, as queries and previews read it. Unlike a recording,
-/// such a table may contain free text and rows without numbers.
+/// The first rows of a general-purpose table, as queries and previews read it. Unlike a recording
+/// of measurements, for which `TableStart` is designed, such a table may contain free text and rows
+/// without numbers. The title is any text above the header.
 ///
 /// @param rows the non-empty rows; at least one
 /// @param first the first of those rows after the title
@@ -17,7 +18,8 @@ public record TableHead(Rows.Opener opener, List<Rows.Line> rows, Rows.Line firs
   private static final int MAX_ROWS = 1000;
   private static final int MAX_CHARS = 1 << 19;
 
-  /// A comment, or the label of a setting.
+  /// Matches the first cell of a comment line, such as `# exported today`, or of a settings line,
+  /// such as `Device:`.
   private static final Pattern REMARK = Pattern.compile("(?s)#.*\\S\\s.*|.*[:=]");
 
   /// Reads the first rows, detects the encoding and separator unless they are specified, and finds
@@ -38,7 +40,8 @@ public record TableHead(Rows.Opener opener, List<Rows.Line> rows, Rows.Line firs
     return new TableHead(opener, rows, firstRow(rows, start));
   }
 
-  /// Whether the file begins with a row of values, which are not years.
+  /// Whether the file's first line consists of numbers or times, so that there is no header. Years
+  /// don't count, because they are common as column names.
   public boolean beginsWithData() {
     return first.number() == 1
         && first.cells().stream()

@@ -11,7 +11,9 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/// The first rows of a table, divided into its title, header and data.
+/// The first rows of a table file, divided into its title, header and data. The title is everything
+/// above the header, such as a device's name and settings. A cell that is a number or a time is
+/// called a value, and data rows are recognised by where they have values.
 ///
 /// @param names the column names as written; empty if the table has no header
 /// @param units the row of units under the names; empty if there is none
@@ -26,7 +28,7 @@ public record TableStart(
   private static final int MAX_SETTINGS = 5000;
   private static final int MAX_CHARS = 1 << 19;
 
-  /// This many consecutive rows of one shape are not a title.
+  /// The number of consecutive rows of the same shape that shows that the data has begun.
   private static final int MIN_DATA_ROWS = 8;
 
   private static final Pattern DATA_SECTION = Pattern.compile("(?i)\\[\\w*data]");
@@ -225,7 +227,9 @@ public record TableStart(
               .mapToInt(TableStart::filledWidth)
               .max()
               .orElse(0);
-      // A patient monitor whose sensors are off keeps writing rows that contain only a time.
+      // Prefer the width of earlier, fuller rows if there are enough of them. The later rows may
+      // contain only a time, because a patient monitor keeps writing rows while its sensors are
+      // off.
       int[] wider =
           IntStream.range(0, rows.size())
               .filter(this::isData)
@@ -261,7 +265,7 @@ public record TableStart(
       return IntStream.range(0, rows.size()).filter(this::isData).findFirst().orElse(0);
     }
 
-    /// The row of the first header, or -1.
+    /// Returns the index of the first header row, or -1 if there is no header.
     int header() {
       int best = -1;
       int bestScore = 0;
@@ -356,7 +360,8 @@ public record TableStart(
       return alike && filledWidth(names) > 1 && firstValue(names) < 0 && firstValue(next) >= 0;
     }
 
-    /// Programs write `0,1,2` or `,0` for columns without names.
+    /// Whether a row consists of column numbers, such as `0,1,2` or `,0`, which programs write as
+    /// the header of unnamed columns.
     private static boolean countsColumns(List<String> cells) {
       int first = cells.getFirst().isEmpty() ? 1 : 0;
       return cells.size() + first > 2

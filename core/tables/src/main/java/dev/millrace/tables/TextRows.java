@@ -9,8 +9,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Reads CSV (RFC 4180) with any separator and any line endings. Spaces around a cell are removed.
 ///
-/// If a line's quote isn't closed within the [Rows.Bounds], that line becomes a row with one cell,
-/// and the following lines are read normally. One damaged line therefore doesn't affect any other.
+/// A quoted cell may span lines. If its closing quote isn't found within the limits on lines and
+/// characters ([Rows.Bounds]), the first line becomes a row with one cell, and the following lines
+/// are read normally. One damaged line therefore doesn't affect any other.
 final class TextRows implements Rows {
   /// A line that was read ahead while looking for a closing quote, with the line ending that
   /// precedes it.
@@ -91,8 +92,8 @@ final class TextRows implements Rows {
         : new PlainCells(row, separator);
   }
 
-  /// The cells of a row. The result is null when a quote is not closed, or text follows the closing
-  /// one.
+  /// Splits a row into trimmed cells. Returns null if a quote is not closed, or if text follows a
+  /// closing quote.
   static @Nullable List<String> split(String row, char separator) {
     List<String> cells = new ArrayList<>();
     if (scan(row, separator, cells) != End.WHOLE) {
@@ -145,8 +146,8 @@ final class TextRows implements Rows {
     return at;
   }
 
-  /// Reads the next line, truncated to the bound, and sets [#lineEnd] to the previous line's
-  /// ending.
+  /// Reads the next line, truncated to the limit on characters, and sets [#lineEnd] to the previous
+  /// line's ending.
   private @Nullable String readLine() {
     partial.setLength(0);
     lineEnd = afterReturn ? "\r" : "\n";

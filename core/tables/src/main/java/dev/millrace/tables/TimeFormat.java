@@ -4,7 +4,8 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// The named time formats. Any other `clock.format` value is a [DateTimeFormatter] pattern.
+/// The named formats for a table's time column, as given in the `clock.format` setting of an
+/// analysis template. Any other value of that setting is a [DateTimeFormatter] pattern.
 public enum TimeFormat {
   NANOSECONDS(Kind.ELAPSED, 1e-3),
   MICROSECONDS(Kind.ELAPSED, 1),

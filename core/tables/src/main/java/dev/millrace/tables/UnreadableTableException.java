@@ -2,8 +2,8 @@ package dev.millrace.tables;
 
 import dev.millrace.base.Text;
 
-/// Thrown when a recording or other table file can't be read or analysed. Only that file fails, and
-/// its report shows the message.
+/// Thrown when a table file, such as a recording of vital signs, can't be read or analysed. Only
+/// that file fails, and its report shows the message.
 public final class UnreadableTableException extends RuntimeException {
   /// @param what the file, or the location in it
   public UnreadableTableException(String what, String why, String remedy) {

@@ -30,8 +30,8 @@ import org.jspecify.annotations.Nullable;
 /// Reads one sheet of an xlsx file. A formula cell yields its saved value, or the formula's text if
 /// the writing program didn't compute it.
 final class Workbook implements Rows.Opener {
-  /// The size limit, which is needed because the library keeps the file and its shared strings in
-  /// memory.
+  /// The limit on the file size, which is needed because the xlsx library keeps the file and its
+  /// shared strings in memory.
   private static final int MAX_BYTES = 32 << 20;
 
   private static final long MAX_SHEET_BYTES = 2L << 30;
@@ -46,7 +46,8 @@ final class Workbook implements Rows.Opener {
   private static final Pattern LITERALS =
       Pattern.compile("\"[^\"]*\"|\\[(?![hms]+])[^]]*]|[\\\\_].");
 
-  /// How a writer that computes no formulas asks the spreadsheet program to do it.
+  /// Matches the attribute with which a program that doesn't compute formulas asks Excel to compute
+  /// them on opening the file.
   private static final Pattern RECALCULATE = Pattern.compile("fullCalcOnLoad=[\"'](?:1|true)");
 
   private final String file;
@@ -99,7 +100,8 @@ final class Workbook implements Rows.Opener {
         return parsing(rows::hasNext) ? parsing(() -> line(rows.next())) : null;
       }
 
-      // A workbook leaves out the empty cells at the end of a row.
+      // An xlsx file omits the empty cells at the end of a row, so pad each row to the widest so
+      // far.
       private Line line(Row row) {
         width = Math.clamp(row.getCellCount(), width, MAX_CELLS);
         List<String> cells = new ArrayList<>();
@@ -160,6 +162,8 @@ final class Workbook implements Rows.Opener {
     }
   }
 
+  /// Returns the configured sheet, or else the only sheet with at least two rows. If several
+  /// qualify, it throws `AmbiguousFileException`, which asks the user to choose.
   private Sheet choose(ReadableWorkbook book) throws IOException {
     List<Sheet> filled = new ArrayList<>();
     for (Sheet one : book.getSheets().toList()) {
@@ -197,7 +201,8 @@ final class Workbook implements Rows.Opener {
     int id = Objects.requireNonNullElse(cell.getDataFormatId(), 0);
     String format =
         LITERALS.matcher(Objects.requireNonNullElse(cell.getDataFormatString(), "")).replaceAll("");
-    // ECMA-376, part 1, 18.8.30 lists the numbered formats.
+    // ECMA-376, part 1, 18.8.30 lists the built-in format ids: 9 and 10 are percentages, 14 to 17
+    // are dates, and 18 to 22 and 45 to 47 include a time.
     if (id == 9 || id == 10 || format.contains("%")) {
       return CsvWriter.plain(number.movePointRight(2).round(SHOWN_DIGITS).doubleValue()) + "%";
     }
@@ -223,7 +228,8 @@ final class Workbook implements Rows.Opener {
     T run() throws IOException;
   }
 
-  /// The library reports a damaged file with exceptions of many types.
+  /// Runs a call to the xlsx library, which reports a damaged file with exceptions of many types,
+  /// and converts those to one error for the user.
   private <T> T parsing(Step<T> step) {
     try {
       return step.run();

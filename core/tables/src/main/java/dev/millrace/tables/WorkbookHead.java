@@ -85,8 +85,9 @@ public record WorkbookHead(List<List<String>> rows, List<String> sheets) {
     return true;
   }
 
-  /// Whether a part of the workbook has a cell address that is invalid or out of range. The library
-  /// allocates memory for all columns before a cell, however large its column number is.
+  /// Whether a file inside the xlsx archive has a cell address that is invalid or out of range.
+  /// This is checked first because the xlsx library allocates memory for all columns before a cell,
+  /// however large its column number is.
   static boolean hasFarCell(InputStream part) {
     XMLInputFactory factory = XMLInputFactory.newFactory();
     factory.setProperty(XMLInputFactory.SUPPORT_DTD, false);

@@ -1,5 +1,7 @@
 /// Reads CSV files and workbooks, detecting their compression, encoding, separator, title, headers,
-/// decimal mark and date order. This package knows nothing about what the columns mean.
+/// decimal mark and date order. The title is any text above the header. Many of the files are
+/// recordings, which are measurements that a medical device has logged over time, but this package
+/// knows nothing about what the columns mean.
 ///
 /// Start with `TableFile`, which opens a `Source` as `Rows`. `TableStart` separates the title and
 /// header from the data, and `Table` then yields the rows under one list of columns. Queries and

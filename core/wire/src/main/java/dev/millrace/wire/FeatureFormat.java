@@ -1,11 +1,11 @@
 package dev.millrace.wire;
 
-/// The feature format, a single version number that determines what a cluster may write. Every log
-/// entry carries one, and the highest so far is the active format. Only `millrace upgrade finish`
-/// raises it.
+/// The feature format, a single version number that determines what a cluster may write. Every
+/// entry in the catalog's log carries one, and the highest so far is the active format. Only
+/// `millrace upgrade finish` raises it.
 ///
-/// A new command, or any new on-disk layout, needs a new number, and may be written only once that
-/// number is active. `FeatureFormatTest` records the layouts of each number.
+/// A new catalog command, or any new on-disk layout, needs a new number, and may be written only
+/// once that number is active. `FeatureFormatTest` records the layouts of each number.
 public final class FeatureFormat {
 
   /// Adds a record of the versions that each job created.
@@ -38,7 +38,8 @@ public final class FeatureFormat {
   /// versions.
   public static final int INDEXES = 9;
 
-  /// Adds moving keys and recording their former names, and environments and rows for commands.
+  /// Adds moving keys and recording their former names, and lets shell commands use stored
+  /// environments and parameter tables (`--rows`).
   public static final int MOVES = 10;
 
   /// Adds the features of release 0.5, such as commands that reduce by key.

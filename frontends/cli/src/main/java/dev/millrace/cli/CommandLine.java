@@ -191,8 +191,9 @@ public final class CommandLine {
     return name.isEmpty() ? "" : Text.printable(name) + ": ";
   }
 
-  // Returns the pointer to the help page that ends a usage error, in parentheses if the message is
-  // a question. The `help` command is explained by the list of commands.
+  // Returns the reference to a help page that is appended to a usage error, in parentheses if the
+  // message is a question. For an unknown command, and for `help` itself, it refers to the list of
+  // commands.
   private static String seeAlso(String message, String name) {
     boolean own = Commands.names().contains(name) && !name.equals("help");
     String page = "see 'millrace help" + (own ? " " + name : "") + "'";

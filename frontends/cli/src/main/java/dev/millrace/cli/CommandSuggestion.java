@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Finds the command that was meant by an unknown word.
+/// Suggests the command that the user probably meant when they typed an unknown one.
 final class CommandSuggestion {
   /// Commands of other tools, and the Millrace command that does the same.
   private static final Map<String, String> OTHER_NAMES =

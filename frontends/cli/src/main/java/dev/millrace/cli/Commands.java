@@ -81,13 +81,13 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// All commands by name. A `switch` creates the command, so that no other command's class is
-/// loaded.
+/// The list of all `millrace` commands, with the summaries that `millrace help` prints. A `switch`
+/// creates the requested command, so that no other command's class has to be loaded.
 final class Commands {
-  /// A line in the list of commands.
+  /// One line in the command list that `millrace help` prints.
   record Summary(String name, String arguments, String text) {}
 
-  /// The commands under one heading of that list.
+  /// A heading in the command list, and the commands under it.
   record Category(String title, List<Summary> commands) {}
 
   static final List<Category> SUBJECTS =
@@ -269,7 +269,7 @@ final class Commands {
     return all;
   }
 
-  /// The command with this name, or null.
+  /// Creates the command with this name, or returns null if there is none.
   static @Nullable Command create(String name) {
     return switch (name) {
       case "put" -> new PutCommand();

@@ -65,6 +65,7 @@ final class CompletionCommand implements Command {
   }
 
   /// Returns the smallest job ID that sorts after every ID with the typed prefix, if one exists.
+  /// Jobs are listed in descending order, so the listing starts from there.
   private static Optional<JobId> idAfter(String beginning) {
     if (!beginning.matches("[0-9a-f]{1,32}") || beginning.matches("f+")) {
       return Optional.empty();
@@ -75,8 +76,8 @@ final class CompletionCommand implements Command {
         new JobId(new Id128(next.shiftRight(Long.SIZE).longValue(), next.longValue())));
   }
 
-  /// The names that begin with the typed text: buckets with a slash after them, and keys up to the
-  /// next slash.
+  /// Returns the completions of a stored file's name: matching buckets, followed by a slash, or
+  /// matching keys up to their next slash.
   private static List<String> names(String beginning, Session session) {
     String scheme = ObjectName.SCHEME;
     if (beginning.startsWith(scheme)) {

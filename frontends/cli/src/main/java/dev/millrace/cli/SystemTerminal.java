@@ -20,10 +20,11 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
-/// The terminal of this process. On SIGINT or SIGTERM it asks the command to stop. The JVM ends
-/// when the command has ended, or after the grace period. A command that was interrupted in its
-/// work ends with the signal's status (128 plus its number). A command that completed its work ends
-/// with 0, for example a node that was asked to stop.
+/// Runs a command line on this process's real terminal, and handles SIGINT and SIGTERM by asking
+/// the command to stop. The JVM exits when the command has finished, or after a grace period.
+///
+/// A command that was interrupted in its work exits with the signal's status (128 plus its number).
+/// A command that completed its work exits with 0, as does a node that was asked to stop.
 final class SystemTerminal implements Terminal.Interrupts {
   /// The time that an interrupted command has to clean up. The documentation promises 2 s in total.
   static final long GRACE_MILLIS = 1800;
@@ -37,9 +38,8 @@ final class SystemTerminal implements Terminal.Interrupts {
   private volatile boolean stopping;
   private volatile boolean runsNode;
 
-  /// Runs a command line and returns its exit status. It handles interrupts while the command runs.
-  /// After an interrupt it does not return, because the JVM is already ending with the signal's
-  /// status.
+  /// Runs a command line and returns its exit status. After an interrupt this method never returns,
+  /// because the JVM is already exiting with the signal's status.
   int run(String[] args, NodeAccess access) {
     Runtime.getRuntime()
         .addShutdownHook(Thread.ofPlatform().name("interrupt").unstarted(this::interrupted));

@@ -14,7 +14,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/// The routes for the administration of a home.
+/// The HTTP routes with which an administrator manages disks, keys and the sandbox, runs a scrub
+/// (an integrity check of all stored data), and reads the ledger (the counts of file versions that
+/// lack copies).
 final class AdminRoutes {
   private static final String SCRUB = ApiNames.ROOT + "/scrub";
   private static final String DISKS = ApiNames.ROOT + "/disks";

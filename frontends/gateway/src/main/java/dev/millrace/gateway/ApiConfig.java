@@ -14,8 +14,9 @@ import java.util.function.Supplier;
 /// @param bind the address or host name to listen on
 /// @param port the port, or 0 for any free port
 /// @param localSocket the Unix socket for processes of the same user, if any
-/// @param token supplies the home's administrator token, which may change while the API is running
+/// @param token supplies the node's administrator token, which may change while the API is running
 /// @param hosts the host names that clients may use, in addition to `bind` and the loopback names
+/// @param site the settings for how users reach this gateway, such as its public URL and proxies
 /// @param https the server's certificates, or empty to serve only plain HTTP
 public record ApiConfig(
     String bind,

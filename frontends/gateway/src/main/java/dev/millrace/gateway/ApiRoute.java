@@ -5,7 +5,9 @@ import dev.millrace.client.operation.Operation;
 import dev.millrace.http.Route;
 import java.util.Optional;
 
-/// An API route, together with its required permission and its declaration.
+/// An HTTP API route, together with its required permission and the declaration from which its
+/// OpenAPI description is built. A route is either generated from an `Operation`, which declares an
+/// API call with request and response records, or has a custom handler.
 public sealed interface ApiRoute {
   /// Returns the route, which authenticates its caller and checks the permission.
   Route route();
@@ -17,7 +19,7 @@ public sealed interface ApiRoute {
     return this instanceof OfOperation it ? Optional.of(it.declared()) : Optional.empty();
   }
 
-  /// The route of an operation.
+  /// A route that is generated from an `Operation`.
   record OfOperation(Route route, Operation<?, ?> declared) implements ApiRoute {
     @Override
     public Permission permission() {
@@ -25,6 +27,6 @@ public sealed interface ApiRoute {
     }
   }
 
-  /// A route that streams bytes, or whose JSON has a codec of its own.
+  /// A route with a custom handler, because it streams bytes or converts its JSON itself.
   record Custom(Route route, Permission permission, RouteSchema schema) implements ApiRoute {}
 }

@@ -38,8 +38,8 @@ public final class ApiServer implements AutoCloseable {
 
   /// Binds the port and starts serving requests.
   ///
-  /// @param pages additional routes, such as the console's. Routes that are marked as open must
-  ///   authenticate their callers themselves
+  /// @param pages additional routes, such as the console's. The router doesn't authenticate routes
+  ///   that are marked as open, so those must authenticate their callers themselves
   /// @param notReady supplies the reason why the node currently can't serve requests, or empty if
   ///   it can
   /// @throws dev.millrace.base.MillraceException UNAVAILABLE if the address cannot be bound
@@ -88,7 +88,7 @@ public final class ApiServer implements AutoCloseable {
     }
   }
 
-  /// See [HttpServer#listenOnNetwork].
+  /// Starts or stops accepting connections from other machines. See [HttpServer#listenOnNetwork].
   public void listenOnNetwork(boolean enabled) {
     server.listenOnNetwork(enabled);
     guard.boundTo(enabled ? Hosts.ALL_INTERFACES : bind);
@@ -104,7 +104,7 @@ public final class ApiServer implements AutoCloseable {
     metrics.recordS3Response(operation, status);
   }
 
-  /// The routes of the API, without the pages.
+  /// Returns the API routes, excluding the additional `pages` that were passed to `start`.
   public List<ApiRoute> table() {
     return routes;
   }

@@ -8,8 +8,9 @@ import dev.millrace.http.HttpHandler;
 import dev.millrace.http.Response;
 import dev.millrace.http.tls.Fingerprint;
 
-/// Serves [ApiNames#AUTHORITY_PROOF]. The response lets a command that has the API token verify
-/// this gateway's certificate authority before it sends the token.
+/// Serves [ApiNames#AUTHORITY_PROOF] and passes all other requests to `next`. The response is
+/// derived from the API token and the fingerprint of this gateway's certificate authority, so a
+/// command-line client that has the token can verify the authority before it sends the token.
 record AuthorityProof(ApiConfig config, HttpHandler next) implements HttpHandler {
   @Override
   public void handle(Exchange exchange) {

@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 public final class AvailabilityCheck {
   private static final Duration CACHE_LIFETIME = Duration.ofSeconds(1);
 
-  /// Limits the wait, because a call without a leader takes much longer to fail than a probe's
-  /// client will wait.
+  /// Limits the wait for a check. While the cluster has no leader, a call to the store takes much
+  /// longer to fail than a probe's client will wait.
   private static final Duration LONGEST_WAIT = Duration.ofSeconds(3);
 
   private final Millrace millrace;
@@ -51,6 +51,7 @@ public final class AvailabilityCheck {
     return latest;
   }
 
+  /// Asks the store for its state. The buckets are listed only to test that the catalog responds.
   private Availability look() {
     Admin admin = millrace.admin();
     var _ = millrace.files().buckets();

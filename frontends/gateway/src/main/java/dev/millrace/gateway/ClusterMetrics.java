@@ -33,10 +33,12 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/// Provides Prometheus metrics for the ledger, repairs, nodes and jobs. Metrics whose values are
-/// unknown are omitted. Not thread-safe.
+/// Provides Prometheus metrics for nodes, jobs, repairs, backups, duties (background tasks) and the
+/// ledger (the counts of file versions that lack copies). Each scrape calls `update`, which sets
+/// all gauges afresh. Metrics whose values are unknown are omitted. Not thread-safe.
 final class ClusterMetrics {
-  /// Together, these stay below Prometheus' default scrape timeout of 10 seconds.
+  /// This timeout and `SOURCE_TIMEOUT` add up to less than Prometheus' default scrape timeout of 10
+  /// seconds.
   private static final Duration LEADER_TIMEOUT = Duration.ofSeconds(3);
 
   private static final Duration SOURCE_TIMEOUT = Duration.ofSeconds(5);
@@ -86,8 +88,9 @@ final class ClusterMetrics {
     jobSource.await().ifPresent(this::showJobs);
   }
 
-  /// There is no leader to declare nodes lost, so this gateway reports those that don't respond.
-  /// Alerting rules from earlier releases depend on that. See decision 231.
+  /// Publishes the metrics for a cluster that has no quorum. There is then no leader to declare
+  /// nodes lost, so this gateway reports the nodes that don't respond as lost. Alerting rules from
+  /// earlier releases depend on that. See decision 231.
   private void showWithoutQuorum() {
     show("millrace.quorum", 0);
     show("millrace.healthy", 0);

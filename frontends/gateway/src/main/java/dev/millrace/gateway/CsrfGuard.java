@@ -69,6 +69,10 @@ final class CsrfGuard implements HttpHandler {
     return basePath;
   }
 
+  /// Rejects a cross-site request. A request passes if the browser marks it as same-origin or
+  /// user-initiated, and fails if it has another site's `Origin`. Otherwise reads are allowed. A
+  /// write that the browser marks as cross-site needs a bearer token and no cookie, and any write
+  /// with a cookie needs an `Origin` header.
   private void checkSite(Exchange exchange, String authority) {
     Optional<String> relation = exchange.header("Sec-Fetch-Site");
     if (relation.filter(value -> value.equals("same-origin") || value.equals("none")).isPresent()) {

@@ -7,10 +7,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 
-/// A route whose handler reads the request and writes the response itself, instead of being
-/// generated from an operation.
+/// An HTTP API route whose handler reads the request and writes the response itself, instead of
+/// being generated from an `Operation` declaration.
 ///
-/// @param <G> the class that contains the handler. Each instance holds the backend for one caller
+/// @param <G> the route group: the class that contains the handler method, such as `BucketRoutes`.
+///   An instance accesses the store on behalf of one caller
 record CustomRoute<G>(RouteSchema schema, Handler<G> handler) {
   @FunctionalInterface
   interface Handler<G> {
@@ -24,7 +25,7 @@ record CustomRoute<G>(RouteSchema schema, Handler<G> handler) {
     Check.that(!schema.responses().isEmpty(), "route %s declares no answer", schema.name());
   }
 
-  /// Returns routes that use the same backend for every request, and check no permission.
+  /// Returns routes that use the same `group` instance for every request, and check no permission.
   static <G> List<Route> boundTo(G group, List<CustomRoute<G>> routes) {
     return routes.stream().map(route -> route.served(false, _ -> group)).toList();
   }
@@ -32,7 +33,8 @@ record CustomRoute<G>(RouteSchema schema, Handler<G> handler) {
   /// Converts this declaration to a route that a router can serve.
   ///
   /// @param open whether the route needs no authentication
-  /// @param group returns the backend for a request's caller, or throws if the caller isn't allowed
+  /// @param group returns the route group for a request's caller, or throws if the caller isn't
+  ///   allowed
   Route served(boolean open, Function<Exchange, G> group) {
     return new Route(
         schema.method(),

@@ -26,7 +26,8 @@ public final class HostNames {
   private final Set<InetAddress> addresses = ConcurrentHashMap.newKeySet();
   private final boolean wide;
 
-  /// @param hosts the host names that other nodes and commands use for this gateway
+  /// @param bind the address or host name that the gateway listens on
+  /// @param hosts the host names that other nodes and command-line clients use for this gateway
   public HostNames(String bind, List<String> hosts, Site site) {
     this.wide = !Hosts.isLoopback(bind);
     List<String> all = new ArrayList<>(List.of("localhost", "127.0.0.1", "::1", bind));

@@ -35,7 +35,8 @@ import java.util.OptionalLong;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 
-/// The routes for jobs.
+/// The HTTP routes that submit, list, follow and cancel jobs. A gateway serves them to users, and
+/// the primary balancer (the active job scheduler) serves them to gateways.
 final class JobRoutes {
   private static final long COLLECT_MILLIS = 200;
 
@@ -169,7 +170,7 @@ final class JobRoutes {
     return routes;
   }
 
-  /// Whether a path is one of these routes.
+  /// Whether a request path belongs to one of the routes in this class.
   static boolean covers(String path) {
     return path.startsWith(ApiNames.ROOT + "/jobs")
         || path.equals(ApiNames.ROOT + "/instructions")
@@ -260,7 +261,8 @@ final class JobRoutes {
         });
   }
 
-  /// Returns the headers of a job's result, which a browser must save and never run.
+  /// Returns the response headers for a job's result. They make a browser download the result
+  /// instead of rendering or executing it.
   static Map<String, String> resultHeaders(String mediaType) {
     return Map.of(
         "Content-Type",

@@ -112,9 +112,9 @@ final class LocalFileTransfer {
   }
 
   /// Stores the file's contents. The caller is told when the whole file has been read, and confirms
-  /// the upload by ending its request body. A request with a `Content-Length` fails with
-  /// INVALID_ARGUMENT: its body has already ended, which would be mistaken for the confirmation,
-  /// and its length for the file's.
+  /// the upload by ending its chunked request body. A request with a `Content-Length` fails with
+  /// INVALID_ARGUMENT, because the end of its body would be mistaken for the confirmation, and the
+  /// body's length for the file's size.
   void put(Files files, Files.PutRequest request) {
     if (exchange.bodyBytes().isPresent()) {
       throw MillraceException.invalid(

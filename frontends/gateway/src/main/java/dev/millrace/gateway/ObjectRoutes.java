@@ -33,6 +33,10 @@ import java.util.regex.Pattern;
 
 /// The routes for objects' contents and properties. The key is passed as a query parameter, so that
 /// no proxy or client normalizes it as it would a path.
+///
+/// Instead of sending content through the gateway, a client can request a read or write *plan*,
+/// which lets it transfer the chunks directly from or to the storage nodes. A client on the same
+/// machine can also pass a local file by path (see `LocalFileTransfer`).
 final class ObjectRoutes {
   private static final int LENGTH_REQUIRED = 411;
   private static final Pattern POSITIVE = Pattern.compile("[1-9][0-9]{0,17}");
@@ -213,8 +217,8 @@ final class ObjectRoutes {
     }
   }
 
-  /// Opens an object for a caller that prefers a read plan. Returns empty if the caller has no such
-  /// preference or this node doesn't support plans.
+  /// Opens an object for a caller that prefers a read plan for content of at least a given size.
+  /// Returns empty if the caller has no such preference or this node doesn't support plans.
   private Optional<Plans.Opened> planOrBytes(Exchange exchange, ObjectRef ref, ByteRange range) {
     Optional<String> leastBytes = exchange.header(ApiNames.PLAN_FROM_BYTES);
     if (leastBytes.isEmpty()) {

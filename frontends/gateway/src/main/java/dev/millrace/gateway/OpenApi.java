@@ -17,8 +17,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
 
-/// Describes the routes of the API in OpenAPI 3.1. The schemas of an operation come from its
-/// records, and those of another route from its [RouteSchema].
+/// Describes the routes of the API in OpenAPI 3.1. For a route that is generated from an
+/// `Operation`, the schemas come from the operation's request and response records. For a custom
+/// route, they come from its [RouteSchema].
 final class OpenApi {
   private static final Pattern VARIABLE = Pattern.compile("\\{(\\w+)}");
 

@@ -19,9 +19,10 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Serves the API calls that gateways forward to other cluster members. Every node handles calls
-/// about its own disks and sandbox, the primary balancer handles jobs, and the leader handles the
-/// rest. A call sent to the wrong node fails with NOT_LEADER. The port that serves this API has
-/// already authenticated the caller. Thread-safe.
+/// about its own disks and sandbox. The primary balancer (the active job scheduler) handles calls
+/// about jobs, and the leader of the masters handles the rest. A call sent to the wrong node fails
+/// with NOT_LEADER. The port that serves this API has already authenticated the caller.
+/// Thread-safe.
 public final class PeerApi implements HttpHandler {
   private final Admin own;
   private final HttpHandler ownRoutes;

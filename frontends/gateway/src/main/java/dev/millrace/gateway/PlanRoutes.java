@@ -10,8 +10,10 @@ import dev.millrace.gateway.schema.FileSchemas;
 import java.util.List;
 import java.util.function.Supplier;
 
-/// The routes through which a client carries out a write plan, uploading chunks directly to storage
-/// nodes. [ObjectRoutes] creates the plans.
+/// The routes through which a client uploads a file's chunks directly to storage nodes. A write
+/// plan is the gateway's record of one such upload: the client asks where to put each chunk,
+/// reports any that failed, and finally commits or aborts the plan. [ObjectRoutes] creates the
+/// plans.
 final class PlanRoutes {
   static final List<CustomRoute<PlanRoutes>> ROUTES =
       List.of(

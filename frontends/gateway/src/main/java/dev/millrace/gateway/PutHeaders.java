@@ -21,7 +21,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 
-/// Reads the header fields of an upload.
+/// Parses the HTTP headers of an upload through the native API into a `PutRequest`.
 final class PutHeaders {
   private static final int MD5_BYTES = 16;
 

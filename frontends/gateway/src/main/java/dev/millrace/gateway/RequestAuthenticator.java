@@ -9,8 +9,9 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/// Authenticates requests. The caller is either the holder of the home's token, or an account
-/// identified by a bearer token or a session cookie.
+/// Authenticates API requests. The caller is either the node's owner (`Caller.HOME`), who presents
+/// the administrator token from the node's data directory, or an account identified by a bearer
+/// token or a session cookie.
 final class RequestAuthenticator {
   private static final String BEARER = "bearer ";
 
@@ -22,7 +23,8 @@ final class RequestAuthenticator {
     this.access = access;
   }
 
-  /// Returns the authenticated caller of a request.
+  /// Returns the authenticated caller of a request. A session cookie is accepted only on a
+  /// confidential connection, meaning HTTPS or a direct connection from this machine.
   ///
   /// @throws MillraceException UNAUTHENTICATED
   Caller of(Exchange exchange) {

@@ -42,7 +42,7 @@ final class RouteTable {
     return List.copyOf(routes);
   }
 
-  /// Adds routes that are not operations.
+  /// Adds routes with hand-written handlers, as opposed to those derived from an `Operation`.
   ///
   /// @param group creates the object that handles one request, given the caller's view of the store
   <G> void add(Permission permission, List<CustomRoute<G>> declared, Function<Millrace, G> group) {
@@ -56,7 +56,8 @@ final class RouteTable {
     }
   }
 
-  /// Adds the route of an operation.
+  /// Adds the route of an `Operation`, which is an API call whose request and response are records
+  /// that are converted from and to JSON.
   <Q extends Record, A extends Record> void add(Operation<Q, A> operation) {
     String template = ApiNames.ROOT + operation.path();
     Set<String> parameters =

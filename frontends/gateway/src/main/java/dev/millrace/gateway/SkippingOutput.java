@@ -8,8 +8,9 @@ import java.io.OutputStream;
 import java.util.Optional;
 import java.util.zip.CRC32C;
 
-/// An output stream that discards the first `skip` bytes, so that a reader can resume a job's
-/// result.
+/// An output stream that discards the first `skip` bytes, so that a client can resume an
+/// interrupted download of a job's result. The skipped bytes are checked against the client's
+/// checksum, because part of the result may have been recomputed in the meantime.
 final class SkippingOutput extends BlockOutput {
   private final OutputStream sink;
   private final Optional<Long> expected;

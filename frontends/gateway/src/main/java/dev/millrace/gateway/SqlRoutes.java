@@ -43,7 +43,8 @@ final class SqlRoutes {
   private static final String NOTES = "x-millrace-notes";
   private static final String NOTES_LEFT_OUT = "x-millrace-notes-left-out";
 
-  /// By default, nginx rejects a response with more than 4 KiB of headers.
+  /// The maximum length of the header that carries a query's notes (informational messages for the
+  /// user). By default, nginx rejects a response with more than 4 KiB of headers.
   private static final int NOTES_CHARS = 3000;
 
   private static final String CSV = "text/csv";
@@ -144,7 +145,8 @@ final class SqlRoutes {
     if (last.job().state() != JobState.SUCCEEDED) {
       throw failure(last.job());
     }
-    // Only this call gives the notes of a reused result.
+    // Fetch the progress again, because the response to a submission lacks the notes if an earlier
+    // result was reused.
     JobProgress ended = jobs.progress(id);
     Map<String, String> headers = notes(ended.notes());
     headers.put(JOB, id.toString());

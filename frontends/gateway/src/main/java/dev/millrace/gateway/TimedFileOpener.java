@@ -14,10 +14,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 
-/// Opens the local files that callers pass by path, with a timeout. Opening can block for a long
-/// time: a pipe waits for its other end, and a network file system for its server. Each file is
-/// therefore opened on its own thread, and after a timeout its bytes are sent over the connection
-/// instead. Thread-safe.
+/// Opens a shared file with a timeout. A shared file is a local file that a client on the same
+/// machine passes by path instead of sending its bytes. Opening can block for a long time: a pipe
+/// waits for its other end, and a network file system for its server. Each file is therefore opened
+/// on its own thread, and after a timeout its bytes are sent over the connection instead.
+/// Thread-safe.
 final class TimedFileOpener {
   /// The maximum number of concurrent opens, including abandoned ones that are still blocked.
   static final int MAX_OPENING = 16;

@@ -24,7 +24,10 @@ final class UploadMetadata {
 
   private UploadMetadata() {}
 
-  /// Returns the upload that the header describes. Unknown names are ignored.
+  /// Returns the resumable upload that the header describes. Unknown names are ignored.
+  ///
+  /// @param cutoff a catalog position from a console preview. If present, the upload doesn't
+  ///   replace a file that was stored after that position
   static NewUpload read(String header, long lengthBytes, Optional<Long> cutoff) {
     Map<String, String> values = pairs(header);
     return new NewUpload(

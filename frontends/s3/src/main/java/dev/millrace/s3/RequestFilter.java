@@ -14,11 +14,13 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Removes the headers and parameters that a request's operation doesn't support. One is rejected
-/// only if ignoring it would break what the caller asked for (decision 111). Other `x-amz-` headers
-/// are removed, so that they can't satisfy a policy condition. Pure.
+/// Removes the headers and query parameters that an S3 request's operation doesn't support. An
+/// unsupported header or parameter causes an error only if ignoring it would break what the caller
+/// asked for (decision 111). Other unsupported `x-amz-` headers are removed, so that they can't
+/// satisfy a policy condition. Has no side effects.
 final class RequestFilter {
-  /// The headers that signature checking, body decoding and the guard handle for all operations.
+  /// The headers that every operation supports, because the signature check, the body decoder or
+  /// the permission check handles them.
   private static final Set<String> COMMON_HEADERS =
       Stream.concat(
               Stream.of(ChecksumAlgorithm.values()).map(ChecksumAlgorithm::header),
@@ -56,13 +58,13 @@ final class RequestFilter {
           "max-parts",
           "max-uploads");
 
-  /// Matches a parameter that may select an unknown operation. S3 identifies each new operation by
-  /// such a parameter without a value.
+  /// Matches the name of a query parameter that may select an operation unknown to Millrace. S3
+  /// identifies each new operation by a parameter without a value, such as `?tagging`.
   private static final Pattern OPERATION_NAME = Pattern.compile("(?!x-)[a-z][-A-Za-z]+");
 
   private RequestFilter() {}
 
-  /// Returns the request as the guard and the handler should see it.
+  /// Returns the request as the permission check and the operation's handler should see it.
   ///
   /// @throws S3Exception NotImplemented, InvalidArgument
   static S3Request apply(S3Request sent, S3Operation operation) {

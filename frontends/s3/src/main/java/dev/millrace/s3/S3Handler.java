@@ -34,8 +34,10 @@ import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Takes each request through the same steps: decode, authenticate, route, filter, authorise and
-/// handle. Thread-safe.
+/// The HTTP handler of the S3 endpoint. It takes each request through the same steps: decode it,
+/// authenticate it, find its operation, remove unsupported headers, check permissions and call the
+/// operation's handler. Health probes, STS calls and MinIO admin calls are dispatched separately.
+/// Thread-safe.
 final class S3Handler implements HttpHandler {
   private static final Logger LOG = LoggerFactory.getLogger(S3Handler.class);
   private static final String REQUEST_ID = "x-amz-request-id";
@@ -63,7 +65,8 @@ final class S3Handler implements HttpHandler {
     this.requestIds = new AtomicLong(clock.currentMillis() << 20);
   }
 
-  /// S3 stores the `Content-Encoding` of an object with its bytes.
+  /// Accepts any `Content-Encoding`, because S3 stores that header with the object instead of
+  /// decoding the body.
   @Override
   public boolean takesContentEncoding() {
     return true;

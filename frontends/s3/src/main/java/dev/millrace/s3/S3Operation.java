@@ -8,15 +8,16 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// One operation of the S3 protocol.
+/// One operation of the S3 protocol: the requests that select it, the permission that it needs and
+/// its handler.
 ///
 /// @param name the name in the S3 API reference
 /// @param subresource the query parameter that selects the operation; empty if there is none
-/// @param copy whether the header `x-amz-copy-source` selects it
-/// @param action the action that the guard must allow before the handler runs. Empty if the handler
-///   checks permissions itself
-/// @param headers the `x-amz-` and `x-minio-` headers that the handler supports, besides the common
-///   ones. A trailing `*` matches any suffix
+/// @param copy whether the operation is selected by the header `x-amz-copy-source`
+/// @param action the action that the caller must be permitted before the handler runs. Empty if the
+///   handler checks permissions itself
+/// @param headers the `x-amz-` and `x-minio-` headers that the handler supports, besides those
+///   common to all operations. A trailing `*` matches any suffix
 record S3Operation(
     String name,
     String method,

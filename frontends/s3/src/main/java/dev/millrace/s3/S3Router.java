@@ -11,7 +11,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/// Finds the operation of a request. Thread-safe.
+/// Finds the S3 operation for a request, from its HTTP method, its path and its subresource (a
+/// query parameter such as `?acl`). Thread-safe.
 final class S3Router {
   private record Route(
       String method, S3Operation.Target target, String subresource, boolean copy) {}
@@ -53,8 +54,8 @@ final class S3Router {
         });
   }
 
-  /// Returns a request's subresource. Several subresources are joined into a string that matches no
-  /// route.
+  /// Returns a request's subresource. If it has several, they are joined with `&`, so that the
+  /// request matches no route and is rejected.
   private static String subresource(S3Request request) {
     if (request.parameters().isEmpty()) {
       return "";

@@ -44,9 +44,9 @@ public final class S3Server implements AutoCloseable {
 
   /// The hooks that connect the endpoint to its node's monitoring.
   ///
-  /// @param health tests whether a probe passes
-  /// @param onResponse receives the operation name and the status of each response. Callers can't
-  ///   choose the names
+  /// @param health tests whether a health probe passes
+  /// @param onResponse receives the operation name and the HTTP status of each response. The names
+  ///   come from a fixed set, never from the client's input
   public record Monitoring(Predicate<HealthProbe> health, ObjIntConsumer<String> onResponse) {}
 
   private final HttpServer server;

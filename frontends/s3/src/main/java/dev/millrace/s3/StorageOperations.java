@@ -19,8 +19,9 @@ import java.util.stream.Stream;
 
 /// The part of [S3Operations] for buckets, objects, multipart uploads, tags and locks.
 final class StorageOperations {
-  /// On a part or a completion, these encryption headers repeat the upload's settings. A read
-  /// rejects them.
+  /// This header and the next two select server-side encryption. On UploadPart and
+  /// CompleteMultipartUpload, they only repeat the upload's settings. GetObject and HeadObject list
+  /// this header and the KMS key header so that their handler can reject them.
   private static final String ENCRYPTION = "x-amz-server-side-encryption";
 
   private static final String KEY_NAME = ENCRYPTION + "-aws-kms-key-id";

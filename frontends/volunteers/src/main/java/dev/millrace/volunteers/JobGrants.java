@@ -15,8 +15,10 @@ import dev.millrace.worker.data.TaskData;
 import java.util.HashSet;
 import java.util.Set;
 
-/// Tracks the jobs whose pieces one volunteer may see. The gateway decides this itself, from the
-/// task orders and the catalog, instead of relying on the balancer. Thread-safe.
+/// Decides which jobs' input data a volunteer (a PC that lends CPU time without joining the
+/// cluster) may see. The job must have asked for volunteers, and all its input buckets must allow
+/// them. The gateway checks this itself, from the task orders that it receives and from the
+/// catalog, instead of trusting the balancer (job scheduler). Thread-safe.
 final class JobGrants {
   private static final int CACHED_GRANTS = 256;
 
@@ -29,7 +31,8 @@ final class JobGrants {
     this.ledger = ledger;
   }
 
-  /// Wraps a data source so that every order that uses it is recorded here.
+  /// Wraps a source of task data. Whenever the source is opened for a task order, the order's job,
+  /// priority and input buckets are recorded for `require`.
   TaskData.Source watching(TaskData.Source data) {
     return new TaskData.Source() {
       @Override

@@ -15,7 +15,12 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.util.List;
 
-/// Wraps a built-in instruction so that a volunteer computes its pieces.
+/// A stand-in for a built-in instruction, such as `grep`, that has its work done on a volunteer's
+/// PC. The gateway runs it like any other instruction, and it sends each piece (one task's share of
+/// the input) to the volunteer through [RemoteTasks].
+///
+/// @param own this node's implementation of the instruction, which parses the arguments and decides
+///   what a volunteer may see
 record RemoteInstruction(Instruction own, RemoteTasks tasks) implements Instruction {
   @Override
   public InstructionInfo info() {

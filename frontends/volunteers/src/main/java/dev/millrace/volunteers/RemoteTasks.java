@@ -23,14 +23,17 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// The gateway's side of the tasks that one volunteer is running. Each task is served by its own
-/// thread of the gateway's worker, and only that thread may use the task's input and output.
-/// Thread-safe.
+/// The gateway's side of the tasks that are running on one volunteer, a PC that lends CPU time
+/// without joining the cluster. It sends each task to the volunteer, serves the volunteer's reads
+/// from the task's piece (its share of the job's input), and writes the output that comes back.
+///
+/// Each task is served by its own thread on the gateway, and only that thread may use the task's
+/// input and output. Thread-safe.
 final class RemoteTasks {
   /// How often a waiting task checks whether it was cancelled.
   private static final long CHECK_MILLIS = 100;
 
-  /// How long a bucket's permission is cached.
+  /// How often a running task checks again that its input buckets still allow volunteers.
   private static final long PERMISSION_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   static final long SILENCE_NANOS = TimeUnit.SECONDS.toNanos(60);
@@ -63,7 +66,7 @@ final class RemoteTasks {
 
   /// Delivers a packet to its task. A packet for a task that has ended is dropped.
   ///
-  /// @return false if the packet exceeds the task's credit
+  /// @return false if the task has sent more unanswered requests than `Packet.CREDIT` allows
   boolean deliver(Packet.OfTask packet) {
     BlockingQueue<Packet.OfTask> inbox = inboxes.get(packet.attempt());
     return inbox == null || inbox.offer(packet);
@@ -117,7 +120,7 @@ final class RemoteTasks {
   }
 
   private final class Served {
-    /// Holds as many requests as the credit allows, plus the final result.
+    /// Holds the maximum number of unanswered requests, plus the final result.
     private final BlockingQueue<Packet.OfTask> inbox = new ArrayBlockingQueue<>(Packet.CREDIT + 1);
 
     private final PieceInput input;

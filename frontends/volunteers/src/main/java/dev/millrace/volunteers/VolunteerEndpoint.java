@@ -31,14 +31,15 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
 import java.util.stream.Stream;
 
-/// Serves all volunteers of a gateway. It does nothing while none is connected. Thread-safe. See
-/// decision 54.
+/// Accepts the connections of volunteers, which are PCs that lend CPU time to jobs without joining
+/// the cluster, and keeps a [VolunteerSession] for each. It does no work while no volunteer is
+/// connected. Thread-safe. See decision 54.
 public final class VolunteerEndpoint implements Registration {
 
   /// The heap that one volunteer task can use on the gateway, for its buffer and its packets.
   private static final long PLACE_BYTES = 2 * ByteUnits.MIB;
 
-  /// The maximum heap size is divided by this to get the volunteers' share.
+  /// Volunteers' tasks may use at most the maximum heap size divided by this number.
   private static final int HEAP_SHARE = 4;
 
   private static final String BEARER = "Bearer ";
@@ -49,7 +50,8 @@ public final class VolunteerEndpoint implements Registration {
   private final int mostSessions;
   private final Set<VolunteerSession> sessions = ConcurrentHashMap.newKeySet();
 
-  /// The sessions that had ended by the last step. Their `Bye` packets have had time to be sent.
+  /// The sessions that had ended when `stepChannels` last ran. They are removed on its next run,
+  /// which gives their `Bye` packets time to be sent.
   private final Set<VolunteerSession> leaving = ConcurrentHashMap.newKeySet();
 
   /// The sessions whose end hasn't been recorded in the catalog yet.

@@ -29,12 +29,16 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// One connection from a volunteer. After its `hello`, the balancer sees the volunteer as a worker,
-/// except while it is paused. Thread-safe.
+/// The gateway's side of one connection from a volunteer, a PC that lends CPU time without joining
+/// the cluster. Once the volunteer has sent its `Hello` packet, the session registers it as a
+/// worker with the balancer (job scheduler), and unregisters it while it is paused. The session
+/// also maintains the volunteer's presence record, which stores its connection state in the
+/// catalog. Thread-safe.
 final class VolunteerSession {
   private static final Logger LOG = LoggerFactory.getLogger(VolunteerSession.class);
 
-  /// The maximum number of tasks that one volunteer can hold.
+  /// The maximum number of places for one volunteer. A place holds one task, whether that task is
+  /// computing or waiting for a CPU slot.
   static final int MAX_PLACES = 24;
 
   private static final int PAUSE_CHARS = 100;
@@ -58,7 +62,8 @@ final class VolunteerSession {
   private final JobGrants grants;
   private final RemoteTasks tasks;
 
-  /// The volunteer's first packet. It is null until the catalog knows of this connection.
+  /// The volunteer's first packet. It is null until this connection has been recorded in the
+  /// catalog.
   private volatile Packet.@Nullable Hello hello;
 
   private volatile Optional<String> pause = Optional.empty();

@@ -23,7 +23,9 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 
-/// Serves all ZeroMQ clients on a gateway's control port. Thread-safe. See decision 38.
+/// Serves the external programs that connect to a gateway's control port over ZeroMQ, to transfer
+/// files or to run tasks. It creates a [ClientHandler] for each connection. Thread-safe. See
+/// decision 38.
 public final class ClientEndpoint implements ClientService, Registration {
 
   /// Registers a foreign worker, which is an external program that runs tasks, with the balancer.
@@ -42,8 +44,8 @@ public final class ClientEndpoint implements ClientService, Registration {
   private final Wakeup connected = new Wakeup();
   private volatile boolean closed;
 
-  /// Stops workers in the background. Stopping one waits for its tasks, which must not delay the
-  /// next revocation.
+  /// Stops workers in the background. Stopping a worker waits for its tasks, and that must not
+  /// delay disconnecting other clients whose keys were revoked.
   private final ExecutorService stopping = Executors.newVirtualThreadPerTaskExecutor();
 
   /// @param keys looks up a client key by its public key, for [#withKey]

@@ -29,7 +29,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Handles the requests of one connection, within the permissions of its client key. Thread-safe.
+/// Handles the requests of one ZeroMQ client, within the permissions of its client key. A client
+/// can fetch and store files, or offer to run tasks, which makes it a [ForeignWorker]. Thread-safe.
 final class ClientHandler implements ClientService.Handler {
   private static final Logger LOG = LoggerFactory.getLogger(ClientHandler.class);
 

@@ -13,9 +13,13 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/// Tracks the requests in flight between a gateway and one client. A client may have only one
-/// request at a time, and must have responded to all pieces of the previous one. A client that
-/// stops reading therefore ties up no more memory than one transfer's credit. Thread-safe.
+/// Tracks the requests in flight between a gateway and one ZeroMQ client. Files are transferred in
+/// small messages (pieces), each of which needs a response, and a transfer's credit limits how many
+/// pieces may be unanswered.
+///
+/// A client may have only one request in progress, and must have responded to all pieces of its
+/// previous request. A client that stops reading therefore ties up no more memory than one
+/// transfer's credit allows. Thread-safe.
 final class Connection {
   /// The longest wait for the response to a piece, and for a worker's next request.
   static final Duration TIMEOUT = Duration.ofSeconds(30);

@@ -13,8 +13,9 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/// The flow-control window of one transfer, which allows at most `credit` pieces in flight. Every
-/// client error is reported as an `IOException`. Not thread-safe.
+/// The flow-control window of one file transfer with a ZeroMQ client. A file is transferred in
+/// pieces, each with a request and a response, and at most `credit` requests may be awaiting their
+/// responses. Every client error is reported as an `IOException`. Not thread-safe.
 final class FlowControlWindow {
   /// How long a thread waits before it checks whether its task was cancelled.
   static final long CHECK_MILLIS = 100;

@@ -25,8 +25,10 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// One attempt to run a task on a foreign worker. Only the task's own thread may use its input and
-/// output, so the threads that receive the worker's requests pass them to [#serve]. Thread-safe.
+/// One attempt to run a task on a foreign worker, which is an external program connected to this
+/// gateway over ZeroMQ. Only the task's own thread may use the task's input and output, so the
+/// threads that receive the worker's requests hand them to that thread, which runs [#serve].
+/// Thread-safe.
 final class ForeignTask {
   private record Request(
       ClientRequest.OfAttempt what, Encoding encoding, CompletableFuture<Message> response) {}
@@ -43,7 +45,7 @@ final class ForeignTask {
   /// Only the task's thread uses this field.
   private long outputBytes;
 
-  /// The worker's latest request. A connection has one at a time.
+  /// The worker's latest request. A connection has only one request in progress at a time.
   @GuardedBy("this")
   private @Nullable Request request;
 

@@ -28,14 +28,16 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/// Presents a connected external program as an instruction. The gateway therefore handles its tasks
-/// like any worker's, including keys, reading, encryption and results. Thread-safe.
+/// An external program that is connected over ZeroMQ and has offered to run tasks. It is presented
+/// to the gateway as an [Instruction], so the gateway handles its tasks like any worker's,
+/// including keys, reading, encryption and results. Thread-safe.
 ///
 /// ```
-///          a task's thread meets its request
-///   idle ────────────────────────────────────► busy
-///     ▲────────────────────────────────────────┘
-///          finished, failed, cancelled, or idle again
+///          a waiting task is handed to the worker
+///   idle ────────────────────────────────────────► busy
+///     ▲────────────────────────────────────────────┘
+///          the task finishes, fails or is cancelled,
+///          or the worker asks for another task
 /// ```
 final class ForeignWorker implements Instruction {
   /// How long the request of an idle worker waits for a task.
@@ -89,7 +91,8 @@ final class ForeignWorker implements Instruction {
     return info;
   }
 
-  /// Depends on the client key, so that results computed with a revoked key aren't reused.
+  /// Returns the version number that decides whether earlier results can be reused. It depends on
+  /// the client key, so that results computed with a revoked key aren't reused.
   @Override
   public long semantics() {
     return key.value().low() + offer.version();
@@ -136,8 +139,8 @@ final class ForeignWorker implements Instruction {
       }
     }
 
-    /// Waits for the worker to take the task. The slot is released meanwhile, because the worker's
-    /// current task may need it.
+    /// Waits for the worker to take the task. The task's CPU slot on the gateway is released
+    /// meanwhile, because the worker's current task may need it.
     private void handOver(ForeignTask task, TaskContext context) {
       AtomicBoolean taken = new AtomicBoolean();
       Waits.Wait offering =

@@ -11,8 +11,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/// A gateway's cache of the cluster's client keys. Every change to the registry produces a new
-/// cluster map, so the catalog is queried only when the map has changed. Thread-safe.
+/// A gateway's cache of the cluster's client keys, which are the credentials of programs that use
+/// the ZeroMQ protocol. The keys are stored in the cluster's registry in the catalog. Every change
+/// to the registry produces a new version of the cluster map, so the catalog is queried only when
+/// the map has changed. Thread-safe.
 public final class KnownClients {
 
   private record Known(MapVersion map, Map<Bytes, ClientKey> keys) {}

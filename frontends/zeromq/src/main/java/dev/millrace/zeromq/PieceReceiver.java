@@ -7,8 +7,9 @@ import dev.millrace.wire.message.Message;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/// A stream that receives data from a client by sending a `file_request` for each piece. It yields
-/// exactly the announced length, or fails. Not thread-safe.
+/// A stream that receives a file from a ZeroMQ client in pieces of `Message.PIECE_BYTES`, by
+/// sending a `file_request` for each piece. It yields exactly the announced length, or fails. Not
+/// thread-safe.
 final class PieceReceiver extends BlockInput {
   private final FlowControlWindow window;
   private final Header.FileResponse file;

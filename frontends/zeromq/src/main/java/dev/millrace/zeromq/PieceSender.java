@@ -6,7 +6,8 @@ import dev.millrace.wire.message.Header;
 import dev.millrace.wire.message.Message;
 import java.io.IOException;
 
-/// A stream that sends data to a client, as one `file_response` per piece. Not thread-safe.
+/// A stream that sends a file to a ZeroMQ client in pieces of up to `Message.PIECE_BYTES`, each in
+/// one `file_response` message. Not thread-safe.
 final class PieceSender extends BlockOutput {
   private final FlowControlWindow window;
   private final Header.FileResponse file;

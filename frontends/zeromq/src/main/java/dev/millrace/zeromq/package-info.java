@@ -2,9 +2,10 @@
 /// files and task inputs as plaintext.
 ///
 /// Start with `ClientEndpoint`, which creates a `ClientHandler` for each connection. The handler
-/// transfers files through `PieceSender` and `PieceReceiver`, with a `FlowControlWindow` for flow
-/// control. A client that offers to run tasks becomes a `ForeignWorker`, which the balancer
-/// schedules like any other worker, and each attempt is a `ForeignTask`.
+/// transfers files in small messages (pieces) through `PieceSender` and `PieceReceiver`, with a
+/// `FlowControlWindow` for flow control. A client can also offer to run tasks. Such an external
+/// program is a `ForeignWorker`, which the balancer (job scheduler) treats like any other worker,
+/// and each attempt to run a task on it is a `ForeignTask`.
 @NullMarked
 package dev.millrace.zeromq;
 

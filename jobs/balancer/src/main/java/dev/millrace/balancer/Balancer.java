@@ -70,10 +70,9 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Runs jobs on the slots of its workers. After a restart or a takeover, [#resumeAll] continues the
-/// jobs that had not ended, from their recorded tasks. Thread-safe.
-///
-/// A cluster has one primary balancer. See decision 36.
+/// The job scheduler, which accepts jobs and runs their tasks on the workers. A cluster has one
+/// primary balancer (decision 36). After a restart or a takeover, [#resumeAll] continues the
+/// unfinished jobs from their recorded tasks. Thread-safe.
 public final class Balancer implements PrimaryJobs, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Balancer.class);
 
@@ -305,7 +304,7 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
         id, () -> stored(id).isPresent() ? acceptedBefore(id) : accept(id, request));
   }
 
-  /// Until an upgrade is finished, a command without `--split` runs as in the release before.
+  /// Accepts a job. During an upgrade, a command without `--split` keeps its old behaviour.
   private JobProgress accept(JobId id, JobRequest request) {
     Program program = request.program();
     // An unsandboxed command can read anything, so its result may differ on each run.
@@ -389,7 +388,7 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
       throw e;
     }
     if (inCluster && !job.spec().inputs().equals(admitted.spec().inputs())) {
-      return acceptedBefore(id); // an earlier attempt, before an input changed
+      return acceptedBefore(id); // accepted earlier, with the old inputs
     }
     boolean taken = job.provenance().flatMap(Provenance::tookFrom).isPresent();
     return taken && found.isPresent()

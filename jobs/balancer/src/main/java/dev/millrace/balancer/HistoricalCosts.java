@@ -16,8 +16,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// Finds what a program cost under earlier balancers, in the history of its last finished job. Each
-/// history is read at most once, when the program is used again. Thread-safe.
+/// Looks up how long a program's tasks took under earlier balancers (job schedulers), using the
+/// history of the program's last successful job. Each history is read at most once, when the
+/// program is next used. Thread-safe.
 final class HistoricalCosts {
   private static final int MAX_PROGRAMS = 1000;
 
@@ -42,8 +43,8 @@ final class HistoricalCosts {
     }
   }
 
-  /// Returns the finished pieces of the program's last job. Later calls for the same program return
-  /// an empty list.
+  /// Returns the finished first-stage task attempts of the program's last job, and forgets that
+  /// job. Later calls for the same program return an empty list.
   List<TaskAttempt> take(OwnedProgram program) {
     JobId job = lastJobs.remove(program);
     if (job == null) {

@@ -48,7 +48,7 @@ public final class JobCleanup {
     this.clock = clock;
   }
 
-  /// What a step removed.
+  /// The number of file versions and job records that one cleanup pass removed.
   public record Removed(int versions, int jobs) {}
 
   /// Completes the catalog's index of jobs, in short steps. Only a catalog from release 0.2 or
@@ -63,8 +63,8 @@ public final class JobCleanup {
   /// jobs whose results no longer exist. Files that unfinished jobs use are kept. Results are
   /// deleted before the jobs that computed them.
   ///
-  /// @param results whether to delete results too. Pass false where requests for results are
-  ///   counted
+  /// @param results whether to delete old results too. Pass false if `Expiry` handles them, since
+  ///   it also takes into account when a result was last requested
   public Removed step(boolean results) {
     Set<ObjectRef> inUse = new HashSet<>();
     eachInUse(ref -> {
@@ -108,7 +108,7 @@ public final class JobCleanup {
   }
 
   private List<ObjectRef> inputs(JobId job) {
-    // The job may have ended, and been removed since.
+    // The job may have ended and been removed since it was listed.
     return Failures.emptyOn(
             ErrorCode.NO_SUCH_JOB,
             () -> catalog.query(new CatalogQuery.GetJob(job)).spec().inputs())
@@ -161,7 +161,7 @@ public final class JobCleanup {
   }
 
   private boolean gone(CatalogCommand<?> command) {
-    // It may have been removed meanwhile.
+    // Tolerate the failure, because the version or job may have been removed in the meantime.
     return Failures.tolerating(Failures.USER_ERRORS, () -> catalog.execute(command));
   }
 }

@@ -30,7 +30,8 @@ record JobRetentionRule(long keepMillis) {
         .toList();
   }
 
-  /// The jobs whose record can be removed, unless a version or another job refers to it.
+  /// Returns the jobs that ended at least the retention period ago. The caller removes their
+  /// records unless a version or another job refers to them.
   List<Job> old(List<Job> jobs, long nowMillis) {
     return jobs.stream()
         .filter(job -> job.state().ended() && nowMillis - job.endedMillis() >= keepMillis)

@@ -17,7 +17,10 @@ record StoredJobs(Catalog catalog) {
   /// The number of jobs that a background task holds in memory at once.
   static final int PAGE_JOBS = 50;
 
-  /// @param pageJobs how many jobs to ask for at once
+  /// Streams the jobs that match a filter.
+  ///
+  /// @param before if present, only jobs older than this one are returned
+  /// @param pageJobs how many jobs to fetch from the catalog at a time
   Stream<Job> find(JobFilter filter, Optional<JobId> before, int pageJobs) {
     return Page.<Job>stream(last ->
             catalog.query(
@@ -39,7 +42,8 @@ record StoredJobs(Catalog catalog) {
     return Page.first(find(filter, before, Limits.PAGE_ENTRIES), limit);
   }
 
-  /// The part of a filter that the catalog can apply. It has no index of workflow runs.
+  /// Returns the part of a filter that the catalog can apply itself. The catalog can't filter by
+  /// workflow run, so that is done here.
   private static JobFilter indexed(JobFilter filter) {
     return new JobFilter(filter.owner(), filter.unfinished());
   }

@@ -54,7 +54,7 @@ record BracketExpression(BitSet members, boolean complement, int end) {
     return found;
   }
 
-  /// A character, `[.c.]` or `[=c=]`.
+  /// One character in a bracket expression, written either plainly or as `[.c.]` or `[=c=]`.
   private record Element(int value, int end) {
     static Element parse(String pattern, int at) throws BadPatternException {
       boolean named = pattern.startsWith("[.", at) || pattern.startsWith("[=", at);
@@ -113,7 +113,7 @@ record BracketExpression(BitSet members, boolean complement, int end) {
     }
   }
 
-  /// The expression in RE2's syntax.
+  /// Returns the expression in the syntax of the RE2 regex engine.
   String regex(boolean ignoreCase) {
     BitSet set = (BitSet) members.clone();
     if (ignoreCase) {

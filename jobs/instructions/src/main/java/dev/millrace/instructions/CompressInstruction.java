@@ -7,8 +7,8 @@ import dev.millrace.program.Call;
 import dev.millrace.program.Instruction;
 import java.util.List;
 
-/// Compresses the concatenated inputs into one standard `.zst` or `.gz` file. Each piece is
-/// compressed independently, into Zstandard frames or a gzip member.
+/// Compresses the concatenated inputs into one standard `.zst` or `.gz` file. Each task compresses
+/// its piece of the input independently, into Zstandard frames or a gzip member.
 public final class CompressInstruction implements Instruction {
   private static final int ZSTD_DEFAULT = 3;
   private static final int ZSTD_MOST = 19;

@@ -6,7 +6,8 @@ import dev.millrace.base.Text;
 import dev.millrace.program.PieceInput;
 import dev.millrace.program.Segment;
 
-/// A buffered, forward-only reader for one compressed input.
+/// A buffered, forward-only reader of one compressed input file, used by the `decompress`
+/// instruction to parse headers and feed the decompressor. Multi-byte numbers are little-endian.
 final class CompressedSource {
   private final PieceInput input;
   private final Segment segment;

@@ -20,6 +20,9 @@ import java.util.List;
 import java.util.Optional;
 
 /// Counts lines, words and bytes. The output is the same as that of GNU `wc` with LC_ALL=C.
+///
+/// Each task counts its piece of the input, which has one segment for each file that it covers, and
+/// returns the counts as a small binary state. `reduce` adds them up.
 public final class CountInstruction implements Instruction {
   private static final InstructionInfo INFO =
       new InstructionInfo(
@@ -30,8 +33,8 @@ public final class CountInstruction implements Instruction {
           Option.flag("words", "Count words").letter("w"),
           Option.flag("bytes", "Count bytes").letter("c"));
 
-  /// The size of a segment's record in the state of a piece: input (4), lines (8), words (8), edges
-  /// (1).
+  /// The size of one segment's record in a task's state: input index (4), lines (8), words (8), and
+  /// flags for how the segment begins and ends (1).
   private static final int SEGMENT_BYTES = 21;
 
   @Override

@@ -16,9 +16,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.zip.CRC32C;
 
-/// Computes the CRC32C of each input by combining the CRCs of its pieces.
+/// Computes the CRC32C of each input file in parallel. Each task returns a small binary state with
+/// a CRC for each segment (part of a file) that it read, and `reduce` combines these in order.
 record Crc32cCall() implements SummaryCall {
-  /// The size of a segment's record in the state of a piece: input (4), CRC32C (4), length (8).
+  /// The size of one segment's record in a task's state: input index (4), CRC32C (4), length (8).
   private static final int SEGMENT_BYTES = 16;
 
   @Override

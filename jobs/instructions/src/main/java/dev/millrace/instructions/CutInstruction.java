@@ -16,11 +16,12 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.util.Optional;
 
-/// Prints selected parts of each line. The output is the same as that of GNU `cut` with LC_ALL=C.
+/// The built-in `cut` program, which prints selected parts of each line. The output is the same as
+/// that of GNU `cut` with LC_ALL=C.
 ///
-/// There are two differences from version 9.1. With `-z`, a last line without a NUL always gets
-/// one, whereas GNU `cut` omits it when the last byte is a delimiter. Also, a position of 2^31 or
-/// more does not affect the other positions in its list.
+/// There are two differences from GNU coreutils 9.1. With `-z`, a last line without a NUL always
+/// gets one, whereas GNU `cut` omits it when the last byte is a delimiter. Also, a position of 2^31
+/// or more does not affect the other positions in its list.
 public final class CutInstruction implements Instruction {
   private static final InstructionInfo INFO =
       new InstructionInfo(
@@ -57,7 +58,7 @@ public final class CutInstruction implements Instruction {
     return parts.call();
   }
 
-  /// Collects the options as they are parsed, and builds the call.
+  /// Collects the options as they are parsed, and builds the `Call` that runs `cut` with them.
   private static final class Parts {
     private Optional<CutList> list = Optional.empty();
     private boolean fields;
@@ -204,7 +205,8 @@ public final class CutInstruction implements Instruction {
     }
   }
 
-  /// Runs `cut` line by line. The input is split into pieces only if lines end with a line feed.
+  /// Runs `cut` line by line. The input is divided among several tasks only if lines end with a
+  /// line feed.
   private record CutCall(LineSelector selector) implements PerLineCall {
     @Override
     public Split split() {

@@ -58,7 +58,8 @@ record CutList(List<Range> ranges) {
     return new BadListException("not a list of positions from 1, such as 1,3-5,7-");
   }
 
-  /// Positions above 2^63-1 all have the same effect, because no line is that long.
+  /// Parses a position. Values above 2^63-1 are clamped, which makes no difference because no line
+  /// is that long.
   private static long number(String digits) throws BadListException {
     BigInteger number = new BigInteger(digits);
     if (number.compareTo(MOST) > 0) {

@@ -15,8 +15,8 @@ import java.io.OutputStream;
 import java.io.Reader;
 import java.util.Optional;
 
-/// Decompresses `.zst` and `.gz` data, which it recognises by the first bytes. The outputs of
-/// several inputs are joined.
+/// The built-in `decompress` program. It decompresses `.zst` and `.gz` data, which it recognises by
+/// the first bytes. The outputs of several inputs are concatenated.
 public final class DecompressInstruction implements Instruction, Unpacker {
   private static final InstructionInfo INFO =
       new InstructionInfo(

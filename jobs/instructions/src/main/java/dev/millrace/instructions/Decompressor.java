@@ -22,7 +22,7 @@ final class Decompressor implements Unpacker.Reader {
   private static final int GZIP_MAGIC = 0x8b1f;
   private static final Unpacker.Reader NOTHING = (_, _, _) -> 0;
 
-  /// The buffer and inflater that successive tasks in a slot reuse.
+  /// The buffer and inflater, which are reused by successive tasks in the same worker slot.
   private static final class Tools implements AutoCloseable {
     private final byte[] buffer = new byte[(int) ByteUnits.MIB];
     private final Inflater inflater = new Inflater(true);

@@ -16,8 +16,9 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
-/// Computes a digest such as MD5 or SHA-256. Digests of parts can't be combined, so inputs are
-/// never split.
+/// Computes a digest such as MD5 or SHA-256 for each input of a job. Digests of parts can't be
+/// combined, so inputs are never split. Each task returns its inputs' indexes and digests as its
+/// *state*, and `reduce` prints them.
 ///
 /// @param algorithm the JDK's name for the algorithm
 record DigestCall(String algorithm) implements SummaryCall {

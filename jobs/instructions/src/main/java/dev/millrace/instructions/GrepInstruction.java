@@ -23,8 +23,10 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
 
-/// Finds matching lines. The output is the same as that of GNU `grep -a` with LC_ALL=C. Patterns
-/// are basic regular expressions ([BasicRegex]). See decision 8.
+/// The built-in `grep` program, which finds matching lines. The output is the same as that of GNU
+/// `grep -a` with LC_ALL=C. Patterns are basic regular expressions ([BasicRegex]). See decision 8.
+///
+/// Each task searches one or more *segments*, which are contiguous ranges of the input files.
 public final class GrepInstruction implements Instruction {
   private static final InstructionInfo INFO =
       new InstructionInfo(
@@ -45,8 +47,8 @@ public final class GrepInstruction implements Instruction {
               .repeated(),
           Option.text("pattern", "PATTERN", "The text to search for").word());
 
-  /// The size of a segment's record in the state of a piece, when lines are counted: input (4),
-  /// lines (8).
+  /// With `-c`, each task returns one record per segment as its state: the input's index (4 bytes)
+  /// and the line count (8 bytes). This is the size of that record.
   private static final int SEGMENT_BYTES = 12;
 
   @Override
@@ -102,8 +104,8 @@ public final class GrepInstruction implements Instruction {
       return options.count ? new Combine.Aggregate(this::reduce) : new Combine.ConcatenateInOrder();
     }
 
-    /// Line numbers restart for each input, so they don't prevent reuse at a different position in
-    /// the job.
+    /// Adapts a task's state for reuse by a later job, in which its inputs have moved by `by`
+    /// positions. Line numbers restart for each input, so they don't prevent this.
     @Override
     public Optional<Bytes> stateForShiftedInputs(Bytes state, int by) {
       return Optional.of(SegmentStates.withShiftedInputs(state, SEGMENT_BYTES, by));

@@ -15,8 +15,8 @@ import java.util.Optional;
 import java.util.zip.CRC32;
 import java.util.zip.Deflater;
 
-/// Compresses a piece to one gzip member (RFC 1952). The member has no name and no time, so the
-/// same input always gives the same bytes.
+/// Compresses each task's part of the input to one gzip member (RFC 1952). The member has no file
+/// name or timestamp, so the same input always gives the same bytes.
 record GzipCall(int level) implements Call {
   private static final byte[] HEADER = {0x1f, (byte) 0x8b, 8, 0, 0, 0, 0, 0, 0, (byte) 255};
   private static final int TRAILER_BYTES = 8;

@@ -15,8 +15,8 @@ import dev.millrace.program.TaskContext;
 import java.io.IOException;
 import java.io.OutputStream;
 
-/// Prints the beginning of each input. The output is the same as that of GNU `head`. At most one
-/// buffer more is read than is printed.
+/// The built-in `head` program, which prints the beginning of each input. The output is the same as
+/// that of GNU `head`. It reads at most one buffer beyond what it prints.
 public final class HeadInstruction implements Instruction {
   private static final int USUAL_LINES = 10;
 

@@ -11,8 +11,9 @@ import java.util.Arrays;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// Reads a segment as blocks of whole lines, with each block in a single array. Successive tasks in
-/// a slot reuse this object. Not thread-safe.
+/// Reads a *segment* (a contiguous range of one input file) as blocks of whole lines, with each
+/// block in a single array. Successive tasks in the same worker slot reuse this object. Not
+/// thread-safe.
 ///
 /// Reads are 1 MiB long and end at a multiple of 1 MiB, which is fastest. An incomplete last line
 /// is moved to the beginning of the array before the next read.

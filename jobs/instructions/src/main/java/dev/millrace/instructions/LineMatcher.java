@@ -4,7 +4,8 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import java.io.IOException;
 
-/// Finds the matching lines in a block. Not thread-safe.
+/// Finds the lines that match grep's pattern in the current block of a [LineBuffer]. Not
+/// thread-safe.
 ///
 /// Searching for a literal string is many times faster than matching a regular expression. When
 /// every match must contain a certain string, the expression is therefore tried only on lines that

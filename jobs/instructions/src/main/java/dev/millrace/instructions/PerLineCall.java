@@ -10,7 +10,8 @@ import dev.millrace.program.TaskContext;
 import java.io.IOException;
 import java.io.OutputStream;
 
-/// A call whose output for a line does not depend on other lines.
+/// A [Call] (a built-in program with its options) that processes each line independently, so that
+/// its input can be divided among tasks at any line boundary.
 interface PerLineCall extends Call {
   /// The byte at the end of each line.
   default byte lineEnd() {

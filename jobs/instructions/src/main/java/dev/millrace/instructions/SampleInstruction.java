@@ -10,10 +10,10 @@ import dev.millrace.program.Instruction;
 import java.io.IOException;
 import java.io.OutputStream;
 
-/// Selects random lines. Each line has the same probability, independent of the others, and the
-/// order of the lines does not change (Bernoulli sampling). The choice depends only on the seed and
-/// the position of the line. So it does not depend on how the input is cut, and the same command
-/// selects the same lines again.
+/// The built-in `sample` program, which selects random lines. Each line has the same probability,
+/// independent of the others, and the order of the lines does not change (Bernoulli sampling). The
+/// choice depends only on the seed and the position of the line. So it does not depend on how the
+/// input is divided among tasks, and the same command selects the same lines again.
 public final class SampleInstruction implements Instruction {
   private static final InstructionInfo INFO =
       new InstructionInfo(

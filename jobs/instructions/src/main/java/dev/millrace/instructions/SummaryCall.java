@@ -7,10 +7,11 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.util.List;
 
-/// A call whose pieces write no output and only return states, from which a summary of each input
-/// is printed.
+/// A [Call] (a built-in program with its options) that prints one summary per input, such as a
+/// checksum. Its tasks write no output. Each returns a small intermediate result (its *state*), and
+/// `reduce` combines these.
 interface SummaryCall extends Call {
-  /// Prints the summaries from the results of all pieces, which are in the order of the input.
+  /// Prints the summaries, given the results of all tasks in input order.
   void reduce(List<Combine.InputFile> inputs, List<TaskResult> results, OutputStream result)
       throws IOException;
 

@@ -15,8 +15,8 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.util.Arrays;
 
-/// Prints one line for each run of equal lines. For each input, the output is the same as that of
-/// GNU `uniq` with LC_ALL=C.
+/// The built-in `uniq` program, which prints one line for each run of equal lines. For each input,
+/// the output is the same as that of GNU `uniq` with LC_ALL=C.
 public final class UniqInstruction implements Instruction {
   private static final InstructionInfo INFO =
       new InstructionInfo(

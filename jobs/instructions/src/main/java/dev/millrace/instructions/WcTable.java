@@ -8,14 +8,16 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.util.List;
 
-/// Prints counts in the form of `wc` from GNU coreutils 9 for regular files.
+/// Prints counts in the same format as `wc` from GNU coreutils 9 does for regular files.
 ///
 /// The columns are lines, words and bytes, separated by a space. They are right-aligned and have
 /// the same width. The width is 1 for one input and one column, and otherwise the number of digits
 /// in the total size of all inputs. After several inputs there is a line with the totals. A name
 /// with a line feed is quoted for the shell.
 ///
-/// @param lines whether this column is shown; the same for the others
+/// @param lines whether to show the line count
+/// @param words whether to show the word count
+/// @param bytes whether to show the byte count
 record WcTable(boolean lines, boolean words, boolean bytes) {
   void print(List<InputFile> inputs, long[] lineCounts, long[] wordCounts, OutputStream out)
       throws IOException {

@@ -6,8 +6,9 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 
-/// Parses the output of [BasicRegex]: the few forms of RE2's syntax that it uses, and `\<` and
-/// `\>`, which RE2 does not have.
+/// Parses a regular expression that [BasicRegex] has translated from grep's syntax. Such an
+/// expression uses a small subset of RE2's syntax, plus the word boundaries `\<` and `\>`, which
+/// RE2 does not have.
 final class WordBoundaryParser {
   private static final int BYTES = 256;
   private static final int HEX = 16;

@@ -11,9 +11,9 @@ import java.nio.ByteOrder;
 /// 32). All other bytes, which are control characters and bytes above 126, neither begin nor end a
 /// word. So `a`, 0x80, `b` is one word, and 0x80 alone is none.
 ///
-/// The bytes before the sequence may be unknown, because a piece can begin inside a word. The
-/// sequence is counted as if white space came before it. [#edges] has the information that is
-/// needed to add up the counts of several sequences.
+/// An input may be divided among several tasks, so a sequence can begin inside a word. It is
+/// counted as if white space came before it. [#edges] returns the flags that are needed to add up
+/// the counts of consecutive sequences correctly.
 final class WordScanner {
   /// An edge flag: the first visible or white-space byte is a visible one, so it continues any word
   /// left open by the previous sequence.

@@ -11,18 +11,18 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.util.Optional;
 
-/// Compresses a piece to Zstandard frames (RFC 8878) with content size and checksum, as `zstd`
-/// does.
+/// Compresses one task's part of the input (a *piece*) to Zstandard frames (RFC 8878), with content
+/// size and checksum, as `zstd` does.
 ///
-/// The window of a stream is a ring buffer, and the library uses a slower search for matches across
-/// the ring's ends. At level 3 this took 57 % of the time. So at the fast levels a frame is
-/// compressed in one call. At the slow levels this has no advantage. There, streams allow longer
-/// frames, which are smaller, and can be cancelled sooner.
+/// At the fast levels, each frame is compressed in one library call. In streaming mode, the library
+/// keeps its window in a ring buffer and uses a slower search for matches that wrap around, which
+/// took 57% of the time at level 3. At the slow levels, a single call has no advantage, so
+/// streaming is used: it allows longer frames, which compress better, and can be cancelled sooner.
 record ZstdCall(int level) implements Call {
   private static final int FAST_LEVELS = 9;
 
-  /// The smallest piece. `zstd -T` also gives a thread this much. Smaller frames compress less and
-  /// take more time.
+  /// The minimum piece size, which is also how much `zstd -T` gives each thread. Smaller frames
+  /// compress less and take more time.
   private static final long MIN_PIECE_BYTES = 8 * ByteUnits.MIB;
 
   @Override

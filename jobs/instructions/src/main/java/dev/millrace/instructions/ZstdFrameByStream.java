@@ -9,10 +9,10 @@ import java.io.OutputStream;
 import java.lang.foreign.Arena;
 import java.nio.ByteBuffer;
 
-/// Compresses frames of any length as a stream.
+/// Compresses Zstandard frames of any length with the library's streaming API.
 final class ZstdFrameByStream implements ZstdCall.FrameSink {
-  // The size of a step: one block. Steps are small, so that a task at a high level stops soon when
-  // it is cancelled or must give up its slot.
+  // The amount of data compressed per library call: one Zstandard block. It is small, so that a
+  // task at a high level stops soon when it is cancelled or must let another task run.
   private static final int STEP_BYTES = (int) (128 * ByteUnits.KIB);
 
   private final ZstdCompressCtx context = new ZstdCompressCtx();

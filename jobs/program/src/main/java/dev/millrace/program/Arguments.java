@@ -15,10 +15,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/// Parses the arguments of an instruction and validates them against its declared options. The
-/// syntax is that of the standard Unix tools: `-rk2`, `-k 2`, `--key=2`, `--rev`. Everything after
-/// `--` is a positional argument, which the code calls a "word". An instance is used once, by one
-/// thread.
+/// Parses the arguments of an instruction (a built-in or plug-in program) and validates them
+/// against its declared options. The syntax is that of the standard Unix tools: `-rk2`, `-k 2`,
+/// `--key=2`, `--rev`. Everything after `--` is a positional argument, which the code calls a
+/// "word". An instance is used once, by one thread.
 final class Arguments {
   private final InstructionInfo instruction;
   private final KnownOptions known;

@@ -7,11 +7,13 @@ import java.io.OutputStream;
 import java.util.List;
 import java.util.Optional;
 
-/// An instruction bound to its arguments, ready to run over the pieces of one job. Immutable and
-/// thread-safe, because many pieces run at the same time.
+/// A program bound to its arguments, ready to run in one job. The job's input is divided into
+/// *pieces*, and each task calls `run` for one piece. A task produces output, and may also return a
+/// small *state* for the step that combines the results. Immutable and thread-safe, because many
+/// pieces run at the same time.
 ///
-/// The result must depend only on the arguments and on the bytes and labels of the inputs, so that
-/// any piece can be rerun on any machine.
+/// The result must depend only on the arguments and on the bytes and labels (names) of the inputs,
+/// so that any piece can be rerun on any machine.
 public interface Call {
   /// Returns how the input may be split into pieces. This depends only on the arguments. By
   /// default, files are not split.
@@ -41,10 +43,10 @@ public interface Call {
     return this;
   }
 
-  /// Adjusts the state of a finished piece for a job in which its inputs have different positions,
-  /// so that the later job can reuse the piece instead of running it. Returns empty if the piece
-  /// can't be reused, which is the default. An empty return value for the empty state means that no
-  /// piece can be reused.
+  /// Adjusts the state of a finished piece for a later job in which its inputs have different
+  /// positions, so that the later job can reuse the piece instead of running it. Returns empty if
+  /// the piece can't be reused, which is the default. The scheduler first calls this with an empty
+  /// state, and an empty return value then means that no piece can be reused.
   ///
   /// A call that returns a state promises that its output for whole inputs depends only on their
   /// bytes, their labels, and whether the job has one input or several. The output must not depend
@@ -85,8 +87,8 @@ public interface Call {
     return Integer.MAX_VALUE;
   }
 
-  /// The resources that this machine can't limit for the program, one word each. Always empty,
-  /// except for programs that start processes.
+  /// Returns the names of the resources whose limits this machine can't enforce for the program.
+  /// Always empty, except for programs that start processes.
   default List<String> notLimited() {
     return List.of();
   }

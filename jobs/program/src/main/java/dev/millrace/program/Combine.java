@@ -5,7 +5,8 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.util.List;
 
-/// Describes how the outputs of the pieces are combined into the job's result.
+/// Describes how the outputs of a job's tasks are combined into its result. Each task processes one
+/// *piece* of the input, and may return a small *state* in addition to its output.
 public sealed interface Combine {
   /// The outputs are concatenated in order. This costs nothing, because no bytes are copied. The
   /// beginning of the result can be read while later pieces are still running.

@@ -1,8 +1,9 @@
 package dev.millrace.program;
 
-/// Work that is done for a pipeline outside the pipeline's thread, such as the processes of a shell
-/// command. Its CPU time is charged to the pipeline, and it is suspended while the pipeline has no
-/// slot. Any thread may read its usage, but only the pipeline's thread suspends and resumes it.
+/// Work that is done for a task outside the task's own thread, such as the processes of a shell
+/// command. Tasks take turns on a worker's slots (CPU cores). The work's CPU time is charged to the
+/// task, and the work is suspended while the task has no slot. Any thread may read its usage, but
+/// only the task's thread suspends and resumes it.
 public interface ExternalWork {
   /// The total CPU time used, in nanoseconds. It never decreases. Only the time reported here is
   /// charged.
@@ -21,7 +22,7 @@ public interface ExternalWork {
   /// Suspends the work until [#resume]. Returns when the work has stopped.
   void suspend();
 
-  /// Resumes the work. This is called once after each [#suspend], even if the pipeline was
-  /// abandoned in the meantime, because not every machine can kill frozen processes.
+  /// Resumes the work. This is called once after each [#suspend], even if the task was abandoned in
+  /// the meantime, because not every machine can kill frozen processes.
   void resume();
 }

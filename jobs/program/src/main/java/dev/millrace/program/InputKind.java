@@ -11,7 +11,8 @@ public enum InputKind {
   VCF("VCF, split between variants"),
   SAM("SAM, split between alignments"),
 
-  /// Text in which no second record begins after the first piece.
+  /// Text that can't be split, because no record boundary was found after the first task's share of
+  /// it.
   ONE_RECORD("not split, because no record boundary was found"),
   DOCUMENT("a JSON or XML document, not split"),
   WIDE_TEXT("UTF-16 or UTF-32 text, not split"),

@@ -4,7 +4,9 @@ import dev.millrace.base.Check;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Maps between a job's individual inputs and byte positions in their concatenation. Immutable.
+/// Maps between a job's individual inputs and byte positions in their concatenation. A [Piece] is a
+/// range of that concatenation, and a [Segment] is the part of a piece that lies in one input.
+/// Immutable.
 public final class InputLayout {
   private final long[] starts; // the start of each input, followed by the end of the last
   private final List<String> labels;

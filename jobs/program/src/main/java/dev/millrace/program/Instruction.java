@@ -4,8 +4,9 @@ import dev.millrace.model.InstructionInfo;
 import dev.millrace.plugin.Options;
 import java.util.List;
 
-/// A Java program that runs inside the worker. It is either built into Millrace and found by
-/// `ServiceLoader`, or a guarded wrapper around a plug-in's instruction. Stateless and thread-safe.
+/// A Java program that runs inside the worker process, such as `grep` or `compress`. It is either
+/// built into Millrace and found by `ServiceLoader`, or a guarded wrapper around a plug-in's
+/// instruction. Stateless and thread-safe.
 public interface Instruction {
   /// Returns the instruction's name, options and help texts, which never change.
   InstructionInfo info();

@@ -14,7 +14,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/// The instructions that this process can run, by name. Immutable.
+/// The registry of the instructions (built-in and plug-in programs) that this process can run, by
+/// name. Immutable.
 public final class Instructions {
   private final SortedMap<String, Instruction> byName = new TreeMap<>();
   private final List<SkippedPlugin> leftOut;

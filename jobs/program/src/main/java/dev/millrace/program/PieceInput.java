@@ -3,8 +3,9 @@ package dev.millrace.program;
 import dev.millrace.model.FileAttributes;
 import java.util.List;
 
-/// The input of one task. Only the task's thread may use it, and only until the task ends. The task
-/// need not read all of it.
+/// The input of one task: a [Piece] of the job's input, which consists of one [Segment] for each
+/// input file that it touches. Only the task's thread may use it, and only until the task ends. The
+/// task need not read all of it.
 public interface PieceInput {
   /// The content of the piece, in order. There is one segment for each input that the piece
   /// touches.

@@ -5,8 +5,8 @@ import dev.millrace.model.JobOptions;
 import dev.millrace.model.Program;
 import dev.millrace.model.Sha256;
 
-/// Resolves programs of every kind (instructions, shell commands and queries) into runnable calls.
-/// Thread-safe.
+/// Resolves programs of every kind (built-in instructions, shell commands and SQL queries) into
+/// runnable [Call]s. Thread-safe.
 public interface Programs {
   /// The built-in instructions and those of plug-ins.
   Instructions instructions();
@@ -23,7 +23,8 @@ public interface Programs {
   ///   file does not exist
   Call call(Program program, JobOptions options);
 
-  /// The level of this machine's sandbox. The first call runs its self-test.
+  /// Returns the level of isolation that this machine's sandbox provides. The first call runs its
+  /// self-test.
   ///
   /// @throws dev.millrace.base.MillraceException SANDBOX_INCOMPLETE if the sandbox can't be used
   SandboxLevel sandboxLevel();

@@ -11,9 +11,10 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Builds the notes that tell a user how a job's distributed runs may differ from running the
-/// command once locally. Tasks report the underlying facts as counters, whose names are defined
-/// here. All methods are pure.
+/// Builds the notes that tell a user how a job's result may differ from running the same command
+/// once locally. A job usually runs the command many times, and each *run* receives one *piece* of
+/// the input. Tasks report the underlying facts as counters, whose names are defined here. All
+/// methods are pure.
 public final class RunNotes {
   /// Counts how many times the command was run on the input.
   public static final String RUNS = "runs";
@@ -66,7 +67,7 @@ public final class RunNotes {
 
   private RunNotes() {}
 
-  /// Reports the notes of a query or a run to its job, encoded as task counters.
+  /// Reports the notes of a query or a command to its job, encoded as task counters.
   public static void report(List<String> notes, TaskContext context) {
     List<String> all =
         notes.stream().map(note -> Text.printable(note, NOTE_CHARS)).distinct().toList();
@@ -99,8 +100,8 @@ public final class RunNotes {
         || counter.equals(OTHER_SEPARATOR);
   }
 
-  /// Whether a task that already has `counters` may add `counter`. However many runs a task has, it
-  /// keeps only one more file name than a note can list.
+  /// Whether a task that already has `counters` may add `counter`. A task keeps only one more note,
+  /// file name or process name than can be shown, regardless of how often it runs the command.
   public static boolean hasRoom(Set<String> counters, String counter) {
     if (counter.startsWith(NOTE)) {
       return counters.stream().filter(name -> name.startsWith(NOTE)).count() <= MAX_NOTES;

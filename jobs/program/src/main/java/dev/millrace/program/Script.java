@@ -29,7 +29,7 @@ public interface Script {
   /// The exact version of its environment.
   Optional<ObjectRef> environment();
 
-  /// The resources that this machine can't limit for the script, one word each.
+  /// Returns the names of the resources whose limits this machine can't enforce for the script.
   List<String> notLimited();
 
   /// Runs the script once, in an empty folder. Anything it prints goes to the task's log.

@@ -2,7 +2,8 @@ package dev.millrace.program;
 
 import dev.millrace.base.Check;
 
-/// The part of one input that belongs to a piece.
+/// The part of one input file that belongs to a [Piece], which is the range of a job's input that
+/// one task processes.
 ///
 /// @param input the zero-based position of the input in the job
 /// @param label the name under which the input appears in results

@@ -5,7 +5,7 @@ import java.util.Set;
 /// A plug-in that was skipped because it could not be loaded.
 ///
 /// @param plugin the name of its jar
-/// @param names the names of its instructions, as far as they are known
+/// @param names the names of its instructions, which may be incomplete
 /// @param why a one-line message in the form `what: why: what to do`
 public record SkippedPlugin(String plugin, Set<String> names, String why) {
   public SkippedPlugin {

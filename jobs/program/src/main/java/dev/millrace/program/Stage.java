@@ -4,8 +4,9 @@ import dev.millrace.base.Bytes;
 import java.io.IOException;
 import java.io.OutputStream;
 
-/// A stage of a job after the first. Its tasks run in worker slots, like those for the input's
-/// pieces, and read the output of the previous stage. Immutable and thread-safe.
+/// A stage of a job after the first. The first stage processes the input, and each later stage
+/// reads the output of the previous one, as the merge passes of a sort do. Its tasks are scheduled
+/// on the workers like any others. Immutable and thread-safe.
 public interface Stage {
   /// The number of tasks, 1 or more. Their concatenated outputs are the output of the stage.
   int tasks();

@@ -3,7 +3,8 @@ package dev.millrace.program;
 import dev.millrace.model.TaskResult;
 import java.util.List;
 
-/// The output of the previous stage. Only the task's thread may use it.
+/// The input of a task in a later [Stage] of a job, which is the output of all tasks of the
+/// previous stage. Only the task's thread may use it.
 public interface StageInput {
   /// The results of the previous stage, in order.
   List<TaskResult> parts();

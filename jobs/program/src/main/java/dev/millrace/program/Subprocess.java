@@ -33,7 +33,7 @@ public record Subprocess(
     /// Returns the resource limits of the task's current attempt.
     TaskLimits limits(TaskContext context);
 
-    /// The resources that this machine can't limit for a process, one word each.
+    /// Returns the names of the resources whose limits this machine can't enforce for a process.
     List<String> notLimited();
 
     /// Runs the process, and returns when the exchange is complete and the process has exited with

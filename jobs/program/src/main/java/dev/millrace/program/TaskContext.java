@@ -15,6 +15,9 @@ import java.util.function.Supplier;
 
 /// The services that a worker offers to a running task. Only the task's thread may use them, unless
 /// a method says otherwise.
+///
+/// A worker has a fixed number of *slots*, usually one per core. It may start more tasks than that,
+/// in which case they take turns.
 public interface TaskContext {
   /// Throws when the task was cancelled, and waits while other tasks use its slot. Reading input
   /// and writing output call this method. Work that does neither for longer than 100 ms must call
@@ -88,8 +91,8 @@ public interface TaskContext {
   /// Adds to one of the counters that the combining step receives.
   void add(String counter, long amount);
 
-  /// Returns this run's input followed by its companion files, each with its label. The list is
-  /// empty if the job has no companions.
+  /// Returns the current input followed by its companion files (related files that are passed along
+  /// with it), each with its label. The list is empty if the job has no companions.
   default List<Map.Entry<String, StoredFile>> inputGroup() {
     return List.of();
   }

@@ -19,7 +19,7 @@ enum Architecture {
     this.auditNumber = auditNumber;
   }
 
-  /// The architecture that Java calls `name`.
+  /// Returns the architecture with this Java name, such as `amd64`.
   static Optional<Architecture> named(String name) {
     for (Architecture architecture : values()) {
       if (architecture.javaName.equals(name)) {

@@ -13,13 +13,15 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
 
-/// Waits for the processes that a command leaves behind, for as long as they are working.
+/// Waits for the background processes that a shell command leaves behind, for as long as they are
+/// working.
 ///
 /// After `tee >(gzip > out.gz)`, the shell exits while `gzip` is still writing, and killing it
 /// would truncate the file. But after `redis-server &`, waiting would never end. So the script
-/// around the command runs [#HOLD], and this class watches the other processes. It releases the
-/// script when they have exited, or when all have been idle for two seconds, in which case it kills
-/// them first. The run's time limit still applies.
+/// around the command runs [#HOLD], a very long `sleep`, and this class watches the other
+/// processes. It releases the script by killing that `sleep` when they have exited, or when all
+/// have been idle for two seconds, in which case it kills them first. The command's time limit
+/// still applies.
 public final class BackgroundProcesses {
   private static final String HOLD_SECONDS = "2147483";
 
@@ -29,14 +31,16 @@ public final class BackgroundProcesses {
   private static final long FIRST_PAUSE_NANOS = TimeUnit.MICROSECONDS.toNanos(200);
   private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
-  /// Activity is judged over this many pauses.
+  /// Activity is judged over a window of this many polls, which is two seconds.
   private static final int WINDOW = 40;
 
-  /// How many windows a process that reads a pipe may stay idle. It gets longer because the
-  /// command's output may still be waiting in the pipe, as in `>(sleep 5; gzip > out.gz)`.
+  /// How many windows a process that reads a pipe may stay idle. It gets more time than others
+  /// because the command's output may still be waiting in the pipe, as in `>(sleep 5; gzip >
+  /// out.gz)`.
   private static final int PIPE_READER_WINDOWS = 5;
 
-  /// The timers of an idle daemon use less CPU time than this in one window.
+  /// The CPU time per window from which processes count as busy. The timers of an idle daemon use
+  /// less.
   private static final long BUSY_CPU_NANOS = WINDOW * PAUSE_NANOS / 10;
 
   /// Parts of the names of the kernel functions in which a process waits for a stored file.

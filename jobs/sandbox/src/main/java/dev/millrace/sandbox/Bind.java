@@ -5,11 +5,14 @@ import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
 import java.nio.file.Path;
 
-/// A file or folder of this machine that a program in an [ImageRoot] sees at a path of its choice.
+/// A bind mount: a file or folder of this machine that a program in a container image ([ImageRoot])
+/// sees at a path of its choice.
 ///
-/// @param host a path that the user of the programs can open, such as one in [Sandbox#viewFolder].
-///   This process never opens it, so it may be in a FUSE mount that this process serves
-/// @param inside an absolute, normalized path, which need not exist in the image
+/// @param host the path on this machine. The Unix user that runs programs must be able to open it,
+///   as with a path in [Sandbox#viewFolder]. This process never opens it, so it may be in a FUSE
+///   mount that this process serves
+/// @param inside the path in the sandbox. It is absolute and normalized, and need not exist in the
+///   image
 /// @param folder whether `host` is a folder rather than a file
 public record Bind(Path host, String inside, boolean folder, boolean writable) {
   /// @throws MillraceException INVALID_ARGUMENT for a path that the sandbox reserves

@@ -18,14 +18,17 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The sandbox of a Linux machine, at the best [SandboxLevel] that the machine offers. Only a
-/// missing facility lowers the level; a failed self-test refuses programs instead. The sandbox
-/// changes nothing on the machine before its first use. When it is closed, it removes everything
-/// that it created. Thread-safe.
+/// The sandbox of a Linux machine, at the best [SandboxLevel] that the machine offers. It uses
+/// bubblewrap if it can, and otherwise a launcher without namespaces. Thread-safe.
+///
+/// Before the first program starts, a self-test checks the isolation and produces a
+/// `SandboxReport`, which is "complete" if the test passed. Only a missing facility lowers the
+/// level; if the self-test fails, programs are refused instead. The sandbox changes nothing on the
+/// machine before its first use. When it is closed, it removes everything that it created.
 public final class BubblewrapSandbox implements Sandbox, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(BubblewrapSandbox.class);
 
-  /// How long an incomplete report is kept.
+  /// How long the report of a failed self-test is cached before the test is repeated.
   private static final long RETEST_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   private final Path folder;
@@ -85,8 +88,8 @@ public final class BubblewrapSandbox implements Sandbox, AutoCloseable {
     return retest();
   }
 
-  /// Repeats the self-test unless the full level has passed it, so that a remedy takes effect
-  /// without a restart. A level that has passed is only ever replaced by a better one.
+  /// Repeats the self-test unless the full level has passed it, so that a fix to the machine takes
+  /// effect without a restart. A level that has passed is only ever replaced by a better one.
   public synchronized SandboxReport retest() {
     SandboxReport known = report;
     ProgramStarter proven = sandboxed;
@@ -351,7 +354,7 @@ public final class BubblewrapSandbox implements Sandbox, AutoCloseable {
                       "program '%s': exec format error: it is for %s: ship one for Linux on %s"
                           .formatted(program, platform, facts.architecture())));
         } catch (IOException e) {
-          return Optional.empty(); // exposing the file will report the problem
+          return Optional.empty(); // mounting the file will report the problem
         }
       }
     }

@@ -15,9 +15,9 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Starts programs in bubblewrap. A shell executes `setpriv`, which drops root's privileges and
-/// then executes `bwrap`. All three are the same process, so an attempt needs only bubblewrap's two
-/// processes in addition to the program.
+/// Starts programs in bubblewrap. A shell that was started in advance executes `bwrap`, by way of
+/// `setpriv` if root's privileges must be dropped first. Each replaces the previous one in the same
+/// process, so a sandbox needs only bubblewrap's two processes in addition to the program.
 final class BubblewrapStarter implements ProgramStarter {
   private final SandboxResources resources;
   private final ExposedFiles shown;
@@ -28,9 +28,9 @@ final class BubblewrapStarter implements ProgramStarter {
   private final Set<String> lacking;
   private final UnaryOperator<List<String>> weakened;
 
-  /// The programs of the machine that are needed.
+  /// The paths of the system tools that are needed.
   ///
-  /// @param setpriv only needed for root
+  /// @param setpriv present only if this process runs as root
   record Tools(Path bubblewrap, Optional<Path> setpriv) {}
 
   /// @param shown makes the host's files available to programs
@@ -247,7 +247,8 @@ final class BubblewrapStarter implements ProgramStarter {
     }
   }
 
-  /// What installed programs need, and the folders that an administrator has made visible.
+  /// Returns the additional host paths that sandboxed programs can see: files that installed
+  /// software needs, and the folders that an administrator has shared.
   List<String> furtherPaths() {
     return Stream.concat(
             view.installed().exposedPaths().stream().map(InstalledFiles.ExposedPath::inside),

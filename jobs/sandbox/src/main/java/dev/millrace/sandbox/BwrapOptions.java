@@ -8,14 +8,15 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
-/// Builds the bubblewrap options for one attempt, in the order in which bubblewrap applies them.
+/// Builds the bubblewrap options for one execution of a program, in the order in which bubblewrap
+/// applies them.
 ///
 /// Each namespace is requested by name, because `--unshare-all` and the options ending in `-try`
-/// would continue without any namespaces that the machine doesn't allow. The root and `/dev` are
-/// temporary file systems, which are writable until `--remount-ro`. `/dev/shm` is another one, and
-/// is as large as the program's memory limit, so that only that limit restricts it. bubblewrap
-/// reads the options from a file, because everyone on the machine, including the program, could
-/// read them on a command line.
+/// would silently omit namespaces that the machine doesn't allow. The root and `/dev` are temporary
+/// file systems, which are writable until `--remount-ro`. `/dev/shm` is another one, and is as
+/// large as the program's memory limit, so that only that limit restricts it. bubblewrap reads the
+/// options from a file, because everyone on the machine, including the program, could read them on
+/// a command line.
 final class BwrapOptions {
   /// The file descriptors that bubblewrap reads from and writes to.
   static final int STATUS_DESCRIPTOR = 7;
@@ -26,25 +27,30 @@ final class BwrapOptions {
   /// The first process of a [ReusableSandbox], which is a copy of the shell at descriptor 6.
   static final String INIT = "/dev/sh";
 
-  /// The options for a reusable sandbox. Runs can't stop the first process of their namespace. They
-  /// can't access its memory or descriptors either, because its executable is unreadable: see
-  /// `PR_SET_DUMPABLE` in prctl(2).
+  /// The extra options for a reusable sandbox, whose first process (PID 1) runs one command after
+  /// another. Commands can't stop the first process of their namespace. They can't access its
+  /// memory or descriptors either, because its executable is unreadable: see `PR_SET_DUMPABLE` in
+  /// prctl(2).
   static final List<String> FOR_INIT =
       List.of("--as-pid-1", "--perms", "0111", "--file", "6", INIT, "--mqueue", "/dev/mqueue");
 
-  /// Leaves out bubblewrap's own first process, which is briefly without the seccomp filter.
+  /// The extra options for a container image. They omit bubblewrap's own first process, which runs
+  /// briefly without the seccomp filter.
   static final List<String> FOR_IMAGE = List.of("--as-pid-1");
 
   /// Makes bubblewrap wait for one byte on descriptor 3 before it starts the program.
   static final List<String> BLOCK = List.of("--block-fd", "3");
 
-  /// The options that are newer than bubblewrap 0.4. The seccomp filter, polling and an empty
-  /// environment replace them.
+  /// The options that are newer than bubblewrap 0.4. Where they are missing, the seccomp filter,
+  /// polling and an empty environment take their place.
   static final Set<String> OPTIONAL = Set.of("--disable-userns", "--size", "--perms", "--clearenv");
 
   private BwrapOptions() {}
 
-  /// @param view the host's own files
+  /// Returns the options for a request.
+  ///
+  /// @param view the host's system files that programs may see
+  /// @param shown the folder of files that the sandbox prepares for programs, such as `/etc/passwd`
   /// @param files the paths at which bubblewrap can open the files of `request`, in the same order
   /// @param onDisk the folder for `/tmp`, or empty if `/tmp` is in memory
   /// @param more additional options, which can add files
@@ -120,7 +126,7 @@ final class BwrapOptions {
     options.addAll(List.of(software.host().toString(), EnvironmentFolder.INSIDE));
   }
 
-  /// All variables of the first command in the sandbox.
+  /// Returns all environment variables for the first command in the sandbox.
   static Map<String, String> environment(SandboxRequest request) {
     if (request.image().isPresent()) {
       return ImageStart.variables(request);

@@ -5,11 +5,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 
-/// The cgroup of one attempt. It limits the resources of the attempt's processes, and measures
-/// their usage. On a machine without cgroups nothing is limited, and all measurements are zero.
-/// Thread-safe.
+/// The cgroup of one execution of a program. It limits the resources of the program's processes,
+/// and measures their usage. On a machine without cgroups nothing is limited, and all measurements
+/// are zero. Thread-safe.
 interface Cgroup {
-  /// Sets the limits for all its processes together.
+  /// Sets the limits, which apply to all the group's processes together.
   void limit(SandboxLimits limits) throws IOException;
 
   /// The files to which a process writes its id to join the cgroup, before it executes the program.
@@ -34,7 +34,7 @@ interface Cgroup {
         : ProcessStat.of(CgroupFiles.processes(joins().getFirst().resolveSibling("")));
   }
 
-  /// The limit for which the program must be killed now, if any.
+  /// Checks the limits, and returns the one for which the program must be killed now, or `NONE`.
   default ExitClassifier.Cause poll() {
     return ranOutOfMemory() ? ExitClassifier.Cause.OUT_OF_MEMORY : ExitClassifier.Cause.NONE;
   }

@@ -3,10 +3,12 @@ package dev.millrace.sandbox;
 import java.io.IOException;
 import java.util.Set;
 
-/// Creates the cgroups of attempts, in a dedicated folder of the kernel's hierarchy.
+/// Creates a cgroup for each execution of a program, in a dedicated folder of the kernel's
+/// hierarchy.
 interface CgroupFactory extends AutoCloseable {
-  /// The number of processes of an attempt that belong to the sandbox: bubblewrap outside, and
-  /// bubblewrap as the first process inside.
+  /// The number of processes in each cgroup that belong to the sandbox rather than the program:
+  /// bubblewrap outside, and bubblewrap as the first process inside. They are added to the process
+  /// limit.
   int OWN_PROCESSES = 2;
 
   /// The period over which the CPU quota is measured.
@@ -32,7 +34,7 @@ interface CgroupFactory extends AutoCloseable {
   /// Creates a group without limits. `name` must not be in use.
   Cgroup make(String name) throws IOException;
 
-  /// Removes the folder. No attempt may be running any more.
+  /// Removes the folder. All programs must have ended.
   @Override
   void close();
 }

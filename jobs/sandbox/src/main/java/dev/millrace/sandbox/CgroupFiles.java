@@ -89,9 +89,9 @@ final class CgroupFiles {
     }
   }
 
-  /// Waits up to a second until `holds` is true. The kernel stops a process only when it next
-  /// enters or leaves the kernel, so a process that is waiting for a disk stops only after the I/O
-  /// completes.
+  /// Waits up to a second until `holds` is true. Freezing or killing a process takes effect only
+  /// when it next enters or leaves the kernel, so a process that is waiting for a disk stops only
+  /// after the I/O completes.
   static void awaitCondition(BooleanSupplier holds) {
     for (int i = 0; i < SETTLE_LOOKS && !holds.getAsBoolean(); i++) {
       LockSupport.parkNanos(SETTLE_NANOS);
@@ -131,7 +131,8 @@ final class CgroupFiles {
   /// Kills the processes in the cgroups directly under `bases`, and removes those cgroups and the
   /// bases. Paused processes are thawed, because under version 1 a frozen process doesn't die.
   ///
-  /// @param bases one cgroup in each hierarchy that was used. All of them contain the same attempts
+  /// @param bases one parent cgroup in each hierarchy that was used. Each has a child for every
+  ///   program execution
   static void removeRemains(List<Path> bases) {
     List<Path> attempts = bases.stream().flatMap(base -> inner(base).stream()).toList();
     for (Path attempt : attempts) {

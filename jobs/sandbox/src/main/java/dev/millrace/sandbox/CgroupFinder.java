@@ -12,7 +12,7 @@ import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Finds the cgroups that this process may use, and opens them.
+/// Finds and opens the cgroups that this process may use to limit sandboxed programs.
 ///
 /// Version 1 is preferred if it has any of the limiting controllers, because a machine with both
 /// versions keeps its controllers there. Under systemd, this process may subdivide a version 2
@@ -123,7 +123,10 @@ final class CgroupFinder {
         : new NoCgroups("the scope that systemd gave is not in the tree", DELEGATION);
   }
 
-  /// @param process a process in the group
+  /// Creates the sandbox's cgroups below the cgroup v2 folder `part`, or returns a stand-in without
+  /// limits if that fails.
+  ///
+  /// @param process the id of a process in that cgroup
   private CgroupFactory divided(Path part, long process) throws IOException {
     note(List.of(part.resolve(name).toString()));
     try {

@@ -29,7 +29,7 @@ record CgroupMounts(Map<Controller, Place> v1, Optional<Place> v2) {
   private static final int MOUNT_ROOT = 3;
   private static final int MOUNT_POINT = 4;
 
-  /// Reads `/proc/self/mountinfo` and `/proc/self/cgroup`.
+  /// Parses the contents of `/proc/self/mountinfo` and `/proc/self/cgroup`.
   static CgroupMounts parse(String mounts, String groups) {
     Map<Controller, Place> v1 = new EnumMap<>(Controller.class);
     Optional<Place> v2 = Optional.empty();
@@ -60,7 +60,8 @@ record CgroupMounts(Map<Controller, Place> v1, Optional<Place> v2) {
     return new CgroupMounts(v1, v2);
   }
 
-  /// Returns the place of this process's group, if it is in the part of the tree that is mounted.
+  /// Locates this process's cgroup under a mount, or returns empty if it is outside the mounted
+  /// part of the hierarchy.
   private static Optional<Place> place(Path root, Path mount, String groups, String controller) {
     return group(groups, controller)
         .filter(group -> group.startsWith(root))

@@ -24,9 +24,9 @@ final class CgroupsV1 implements CgroupFactory {
     this.bases = bases;
   }
 
-  /// Creates the folder `name` in each hierarchy. If permitted, it goes inside this process's
-  /// cgroup, whose limits then apply to all attempts together. Otherwise it goes in the `millrace`
-  /// folder at the root.
+  /// Creates the folder `name` in each hierarchy, as the parent of the programs' cgroups. If
+  /// permitted, it goes inside this process's cgroup, whose limits then apply to all programs
+  /// together. Otherwise it goes in the `millrace` folder at the root.
   static CgroupsV1 open(Map<Controller, CgroupMounts.Place> places, String name) {
     Map<Controller, Path> bases = new EnumMap<>(Controller.class);
     places.forEach((controller, place) ->
@@ -37,7 +37,7 @@ final class CgroupsV1 implements CgroupFactory {
     return new CgroupsV1(bases);
   }
 
-  /// The places where the folder `name` can be created, the best first.
+  /// Returns the possible paths for the folder `name`, in order of preference.
   static Stream<Path> candidates(CgroupMounts.Place place, String name) {
     return Stream.of(place.own(), place.mount().resolve(GIVEN)).map(parent -> parent.resolve(name));
   }
@@ -171,7 +171,7 @@ final class CgroupsV1 implements CgroupFactory {
         CgroupFiles.write(state, frozen ? "FROZEN" : "THAWED");
         CgroupFiles.awaitCondition(() -> !CgroupFiles.read(state).equals("FREEZING"));
       } catch (IOException e) {
-        // the attempt has ended, and the group is gone
+        // the program has ended, and its cgroup is gone
       }
     }
 

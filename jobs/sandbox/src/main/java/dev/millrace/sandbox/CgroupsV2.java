@@ -10,8 +10,8 @@ import java.util.stream.Collectors;
 
 /// Manages cgroups version 2, which has a single hierarchy. A subtree of it has been delegated to
 /// this process. A cgroup that contains processes can't have child cgroups with limits, so this
-/// process moves into the leaf `supervisor`, and the attempts' cgroups go under a sibling of that
-/// leaf.
+/// process moves into the leaf `supervisor`. Each attempt (one execution of a program) gets a
+/// cgroup under a sibling of that leaf.
 ///
 /// ```
 /// <the delegated subtree>      memory, pids, cpu are enabled for children
@@ -55,8 +55,8 @@ final class CgroupsV2 implements CgroupFactory {
   static CgroupsV2 open(Path part, String name, long self) throws IOException {
     Set<Controller> controllers = available(part);
     Path leaf = part.resolve(SUPERVISOR);
-    // Only the root group of the whole machine has no type. Processes in it do no harm, and those
-    // of the kernel cannot be moved.
+    // Only the machine's root cgroup has no `cgroup.type`. It may contain processes as well as
+    // children, and its kernel threads can't be moved anyway.
     boolean machine = !Files.exists(part.resolve("cgroup.type"));
     if (!machine
         && (CgroupFiles.processes(part).contains(self)

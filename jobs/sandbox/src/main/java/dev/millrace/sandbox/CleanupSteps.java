@@ -11,8 +11,8 @@ import java.util.Deque;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Steps that release what was created for an attempt. They run once, in reverse order. Only one
-/// thread at a time may use this.
+/// A stack of cleanup actions that release the resources created for one execution of a sandboxed
+/// program. They run once, in reverse order. Only one thread at a time may use this.
 final class CleanupSteps implements Runnable {
   private static final Logger LOG = LoggerFactory.getLogger(CleanupSteps.class);
 
@@ -22,7 +22,7 @@ final class CleanupSteps implements Runnable {
     steps.push(step);
   }
 
-  /// Adds the step that closes a stream, and returns the stream.
+  /// Registers a stream to be closed during cleanup, and returns the stream.
   <T extends Closeable> T close(T stream) {
     add(() -> closeQuietly(stream));
     return stream;

@@ -5,22 +5,24 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/// The steps that follow a command whose result is its standard output: waiting for its
+/// Adds the follow-up work to a command whose result is its standard output: waiting for its
 /// [BackgroundProcesses], and listing the files that it left in its working folder. In a
-/// [ReusableSandbox] the first process performs these steps. Otherwise a shell that wraps the
+/// [ReusableSandbox], the sandbox's first process does this. Otherwise a shell that wraps the
 /// command does.
 ///
-/// Either way, reports go to the run's standard error. Each report is a zero byte, [#MARK], a name
-/// and another zero byte. An empty name asks the worker to call [RunningProgram#awaitBackground].
+/// Either way, the script reports to the worker on standard error. Each report is a zero byte,
+/// [#MARK], a file name and another zero byte. An empty name asks the worker to call
+/// [RunningProgram#awaitBackground].
 ///
-/// @param okStatuses the statuses that count as success, besides 0
-/// @param maxNames the number of files to report
+/// @param okStatuses the exit statuses that count as success, besides 0
+/// @param maxNames the maximum number of files to report
 public record CommandWrapper(List<Integer> okStatuses, int maxNames) {
   public static final String MARK = "millrace-left:";
 
   /// Defines the shell function `_settle`, which returns when the command's background processes
-  /// are done. It reports on descriptor 3, unless the script is alone in a namespace with the first
-  /// process.
+  /// are done. It returns at once if the only processes are the script and the sandbox's first
+  /// process. Otherwise it sends an empty report on descriptor 3, and sleeps until the worker
+  /// releases it.
   public static final String SETTLE =
       """
       _settle() {
@@ -32,7 +34,8 @@ public record CommandWrapper(List<Integer> okStatuses, int maxNames) {
 
   private static final String LIST_FILES = listFiles("*", "* out/*");
 
-  /// The shell's own standard error is closed, because it would report a signal there.
+  /// The script that wraps the command. It discards the shell's own standard error, because the
+  /// shell would print a message there if a signal ended the command.
   private static final String SCRIPT =
       SETTLE
           + LIST_FILES
@@ -47,7 +50,8 @@ public record CommandWrapper(List<Integer> okStatuses, int maxNames) {
           exit $_status
           """;
 
-  /// The definitions that `init.sh` needs for these steps.
+  /// The shell definitions that `init.sh`, the first process of a reusable sandbox, needs for the
+  /// same work.
   static final String FOR_INIT =
       LIST_FILES + "mark='" + MARK + "' hold=\"" + BackgroundProcesses.HOLD + "\"\n";
 
@@ -55,12 +59,12 @@ public record CommandWrapper(List<Integer> okStatuses, int maxNames) {
     okStatuses = List.copyOf(okStatuses);
   }
 
-  /// Shell code that notes the files that exist before the command, and defines `_list_files
-  /// MAX_NAMES`, which prints the reports of the others. Hidden files and empty folders are left
+  /// Returns shell code that records which files exist before the command, and defines `_list_files
+  /// MAX_NAMES`, which prints a report for each new file. Hidden files and empty folders are left
   /// out, because the scratch folder is also the command's `HOME`.
   ///
-  /// @param before the patterns to search before the command
-  /// @param after the patterns to search afterwards
+  /// @param before the glob patterns to search before the command
+  /// @param after the glob patterns to search afterwards
   public static String listFiles(String before, String after) {
     return """
     _before=
@@ -84,7 +88,8 @@ public record CommandWrapper(List<Integer> okStatuses, int maxNames) {
         .formatted(before, after, MARK);
   }
 
-  /// The accepted statuses, each between spaces, and the number of files to report.
+  /// Returns the script's two arguments: the accepted statuses, each surrounded by spaces, and the
+  /// maximum number of files to report.
   List<String> arguments() {
     return List.of(
         okStatuses.stream().map(String::valueOf).collect(Collectors.joining(" ", " 0 ", " ")),

@@ -2,12 +2,12 @@ package dev.millrace.sandbox;
 
 import java.util.OptionalInt;
 
-/// System calls that programs do not need: for the memory of other processes, mounts, namespaces,
-/// kernel modules, keys and clocks, and interfaces through which attackers have broken into
-/// kernels.
+/// The system calls that the sandbox's seccomp filter denies, because programs don't need them.
+/// They access other processes' memory, mounts, namespaces, kernel modules, keys and clocks, or are
+/// interfaces through which attackers have broken into kernels.
 ///
 /// The numbers come from the kernel's `arch/x86/entry/syscalls/syscall_64.tbl` and
-/// `scripts/syscall.tbl`; numbers from 424 on are the same everywhere.
+/// `scripts/syscall.tbl`; numbers from 424 on are the same on every architecture.
 enum DeniedCall {
   PTRACE(101, 117),
   PROCESS_VM_READV(310, 270),

@@ -13,8 +13,8 @@ public interface DiskScratch {
 
   /// The scratch folder of one program.
   ///
-  /// @param failure supplies the reason why the machine failed a read or write, if it did
-  /// @param remove frees the folder with all its files
+  /// @param failure supplies the error if a read or write failed through a fault of the machine
+  /// @param remove deletes the folder with all its files
   record Folder(Path path, Supplier<Optional<MillraceException>> failure, Runnable remove) {}
 
   /// Creates an empty folder that holds up to `sizeBytes`, or returns empty if this machine can't

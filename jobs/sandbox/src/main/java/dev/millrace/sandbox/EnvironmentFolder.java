@@ -8,19 +8,21 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// An unpacked environment, which a program sees at [#INSIDE], or at `host` if there are no
-/// namespaces. The sandbox doesn't inspect its contents.
+/// An unpacked software environment, such as a conda installation, which a program sees at
+/// [#INSIDE], or at `host` if the sandbox has no namespaces. The sandbox doesn't inspect its
+/// contents.
 ///
 /// @param host a folder created by [Sandbox#newEnvironmentFolder]
-/// @param prefixes the paths at which the environment was created. With namespaces, it is also
-///   visible at these paths
+/// @param prefixes the paths at which the environment was originally installed. With namespaces, it
+///   is also visible at these paths
 public record EnvironmentFolder(Path host, List<Path> prefixes, Access access) {
   /// What a program may do with the folder. Only the runs that set it up can change it.
   public enum Access {
     READ,
     WRITE,
-    /// Like [#WRITE], for `tar` alone. Even under the strict profile of the restricted level, the
-    /// program can set the times of open files, which Python compares with its compiled modules.
+    /// Like [#WRITE], but used only for `tar` while it unpacks the environment. It may also set the
+    /// modification times of open files, even under the strict profile of the restricted sandbox
+    /// level, because Python compares those times with its compiled modules.
     UNPACK
   }
 
@@ -57,7 +59,7 @@ public record EnvironmentFolder(Path host, List<Path> prefixes, Access access) {
     return access != Access.READ;
   }
 
-  /// Whether the environment takes the place of a folder of the machine.
+  /// Whether mounting the environment would overlap `folder`, a folder of the machine.
   boolean hides(Path folder) {
     return Stream.concat(prefixes.stream(), Stream.of(Path.of(INSIDE)))
         .anyMatch(own -> own.startsWith(folder) || folder.startsWith(own));

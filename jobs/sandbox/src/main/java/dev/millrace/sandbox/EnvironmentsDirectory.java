@@ -12,7 +12,8 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The folder with the unpacked environments of a sandbox. Thread-safe.
+/// Manages the folder in which a sandbox keeps unpacked software environments, one subfolder for
+/// each. Thread-safe.
 final class EnvironmentsDirectory {
   private static final Logger LOG = LoggerFactory.getLogger(EnvironmentsDirectory.class);
   private static final String SUFFIX = "-environments";
@@ -27,7 +28,7 @@ final class EnvironmentsDirectory {
   private final ExposedFiles shown;
   private final Path folder;
 
-  /// Removes what an earlier process has left.
+  /// Removes any environments that an earlier process left behind.
   EnvironmentsDirectory(ExposedFiles shown) {
     this.shown = shown;
     this.folder = Path.of(shown.folder() + SUFFIX);

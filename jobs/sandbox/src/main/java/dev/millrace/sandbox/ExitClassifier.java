@@ -2,7 +2,8 @@ package dev.millrace.sandbox;
 
 import dev.millrace.base.Text;
 
-/// Decides how an attempt ended from what was seen of its processes. Pure.
+/// Classifies how a sandboxed program ended, for example by exiting, by a signal or at a limit,
+/// from what was observed of its processes. Pure.
 final class ExitClassifier {
   /// The reason why the sandbox itself ended the program, if it did.
   enum Cause {
@@ -14,12 +15,12 @@ final class ExitClassifier {
     OUT_OF_SCRATCH
   }
 
-  /// The facts observed after an attempt has ended.
+  /// The facts observed after a program has ended.
   ///
   /// @param status the exit status of the outermost process. A status above 128 means that a signal
   ///   ended this process or the one that it waited for
   /// @param ran whether the sandbox was set up and the program was executed
-  /// @param complaint the beginning of the attempt's standard error
+  /// @param complaint the beginning of standard error, which explains why the program didn't start
   record Observation(
       int status, boolean ran, Cause cause, boolean ranOutOfMemory, String complaint) {}
 

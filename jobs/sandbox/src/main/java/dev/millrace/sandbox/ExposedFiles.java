@@ -81,7 +81,8 @@ final class ExposedFiles {
     return PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(text));
   }
 
-  /// Sets the mode of a file, whose group becomes that of the programs.
+  /// Sets a file's mode. If this process runs as root, it also gives the file to the group of
+  /// sandboxed programs.
   void open(Path file, String mode) throws IOException {
     if (copies) {
       Files.setAttribute(file, "unix:gid", RunAs.OUTSIDE, LinkOption.NOFOLLOW_LINKS);
@@ -100,7 +101,7 @@ final class ExposedFiles {
     return sibling;
   }
 
-  /// Makes the user of the programs the owner of a folder.
+  /// Makes a file or folder private to the user that sandboxed programs run as.
   void handOver(Path made) throws IOException {
     if (copies) {
       Files.setAttribute(made, "unix:uid", RunAs.OUTSIDE, LinkOption.NOFOLLOW_LINKS);
@@ -120,7 +121,8 @@ final class ExposedFiles {
     return folder.resolve("group");
   }
 
-  /// The path at which the program's user can open `host`, until [#release] is called with it.
+  /// Returns a path at which sandboxed programs can open `host`, copying the file if necessary. The
+  /// path is valid until it is passed to [#release].
   ///
   /// @throws MillraceException NO_SUCH_FILE, ACCESS_DENIED, INVALID_ARGUMENT, IO_ERROR
   synchronized Path show(Path host, boolean isFolder) {
@@ -181,7 +183,8 @@ final class ExposedFiles {
     return new MillraceException(code, "program file " + file + ": " + why + ": " + remedy, cause);
   }
 
-  /// A name that no other file has. The same file has another name after a change.
+  /// Returns the name for a file's copy. It is unique to the file, and changes when the file
+  /// changes.
   private static String nameOf(Map<String, Object> facts) {
     return Stream.of("dev", "ino", "size", "lastModifiedTime", "ctime")
         .map(name ->

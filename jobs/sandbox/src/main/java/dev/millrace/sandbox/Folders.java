@@ -19,7 +19,8 @@ import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Removes folders with the sandbox's own files.
+/// Removes and measures the sandbox's folders. It copes with whatever an untrusted program may have
+/// put in them, such as links, named pipes and very deep trees.
 public final class Folders {
   private static final Logger LOG = LoggerFactory.getLogger(Folders.class);
 
@@ -124,8 +125,8 @@ public final class Folders {
     return Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS);
   }
 
-  /// A surviving process could have replaced the folder by a link, so it is checked again at
-  /// `target`, where no program can write.
+  /// Moves a folder to `target`. A surviving process could have replaced the folder with a link, so
+  /// it is checked again at `target`, where no program can write.
   private static void move(Path folder, Path target) throws IOException {
     try {
       Files.move(folder, target, StandardCopyOption.ATOMIC_MOVE);

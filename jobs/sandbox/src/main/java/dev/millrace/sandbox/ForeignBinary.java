@@ -8,8 +8,9 @@ import java.util.HexFormat;
 import java.util.Locale;
 import java.util.Optional;
 
-/// Recognizes programs that this machine cannot execute by their first bytes. A shell would treat
-/// them as scripts, and run whatever their bytes mean.
+/// Recognizes executables that were built for another platform, from their first bytes. They must
+/// be refused, because a shell that fails to execute such a file would interpret its bytes as a
+/// script.
 final class ForeignBinary {
   private static final int HEAD_BYTES = 20;
   private static final int CLASS = 4;
@@ -20,8 +21,8 @@ final class ForeignBinary {
 
   private ForeignBinary() {}
 
-  /// The platform of the file if it isn't `here`. Empty for a program of this machine, a script,
-  /// and any other file.
+  /// Returns the name of the platform that a file was built for, if that isn't `here`. Returns
+  /// empty for a native program, a script, and any other file.
   static Optional<String> platform(Path file, Architecture here) throws IOException {
     try (InputStream in = Files.newInputStream(file)) {
       return platform(in.readNBytes(HEAD_BYTES), here);

@@ -14,11 +14,12 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Copies of the few programs of this machine that Millrace's own scripts need inside an image,
-/// which may lack them or have other versions.
+/// Copies of the few host programs, such as `sh` and `tar`, that Millrace's own scripts need when a
+/// sandbox runs a container image. The image may lack these programs or have other versions.
 ///
 /// The copies and their libraries are mounted in a hidden folder. They are started through the
-/// machine's dynamic linker and without the image's variables, so they load nothing from the image.
+/// host's dynamic linker and without the image's environment variables, so they load nothing from
+/// the image.
 public final class HostTools {
   /// In an image, this variable holds the text that a script puts in front of a tool's name, as in
   /// `${MILLRACE_TOOLS-}find`. It is not set elsewhere.
@@ -35,7 +36,7 @@ public final class HostTools {
 
   private HostTools() {}
 
-  /// The words that start a tool inside an image.
+  /// Returns the command line that starts a tool inside an image.
   public static List<String> command(String name, String... arguments) {
     return commandWithLoader(INSIDE + "/" + LOADER, name, arguments);
   }
@@ -61,7 +62,7 @@ public final class HostTools {
     return folder(shown).resolve(LOADER);
   }
 
-  /// Fills [#folder].
+  /// Copies the tools and their libraries into [#folder].
   ///
   /// @throws MillraceException SANDBOX_INCOMPLETE
   static void copy(ExposedFiles shown, MachineFacts facts, ProcessStarter starter) {

@@ -28,8 +28,8 @@ record HostView(List<String> options, InstalledFiles installed, List<Path> share
     return new HostView(options, installed, folders);
   }
 
-  /// Lists these files for Landlock. A link in the configuration is left out, because a rule would
-  /// expose its target.
+  /// Returns these files as a list of readable paths for Landlock. Symbolic links among the
+  /// configuration files are left out, because a rule for a link would expose its target.
   List<Path> readable() {
     List<Path> paths = new ArrayList<>(shared);
     paths.add(Path.of("/usr"));
@@ -42,7 +42,7 @@ record HostView(List<String> options, InstalledFiles installed, List<Path> share
     return paths;
   }
 
-  /// Whether programs see this path. Links are not followed.
+  /// Whether sandboxed programs can see this path. Links are not followed.
   static boolean shows(Path path, List<Path> shared) {
     return Stream.of(
             Stream.of(Path.of("/usr")),

@@ -16,13 +16,13 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 
-/// The files of an unpacked image, as the worker sees them from outside the sandbox.
+/// The files of an unpacked container image, as the worker sees them from outside the sandbox.
 ///
 /// The kernel would resolve the image's symbolic links against this machine's root. This class
 /// therefore resolves them itself, one name at a time, and passes only paths without links to the
-/// kernel. No program may be able to change the image meanwhile.
+/// kernel. The caller must ensure that no program can change the image in the meantime.
 ///
-/// @param root a folder, not a link
+/// @param root the image's root folder, which must not be a link
 public record ImageFiles(Path root) {
   /// Lists libraries that the dynamic linker loads into every program, including the [HostTools].
   /// The sandbox hides this file.

@@ -181,7 +181,9 @@ final class ImageMounts {
     }
   }
 
-  /// @param entry a path in the image, without a link above it
+  /// Returns the options that make an entry of the image appear at `inside` in the sandbox.
+  ///
+  /// @param entry a path in the image, none of whose parent folders is a link
   private List<String> show(Path entry, Path inside) throws IOException {
     requireExactName(entry.toString());
     Path host = files.onHost(entry);

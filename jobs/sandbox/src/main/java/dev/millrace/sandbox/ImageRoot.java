@@ -6,16 +6,18 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.List;
 
-/// An unpacked container image, which a program sees as its read-only root instead of the machine's
-/// files. The program gets exactly the variables of its request, and is started without the image's
-/// shell. Images need bubblewrap. See decision 252.
+/// An unpacked container image, which a sandboxed program sees as its read-only root instead of the
+/// machine's files. The program gets exactly the environment variables of its request, and is
+/// started without the image's shell. Images need bubblewrap. See decision 252.
 ///
 /// @param host the root of the image, inside a folder from [Sandbox#newEnvironmentFolder]. Its
 ///   content is untrusted, and must not change after [ImageFiles#prepare]
-/// @param binds none may be inside another, where a link could redirect its mount point
-/// @param workingFolder created if the image lacks it, unless it is inside a bind
-/// @param supervisor a command of [HostTools] that runs the program, or an empty list. It gets the
-///   words that start the program as further arguments, and doesn't have the program's variables
+/// @param binds the host files and folders to mount into the image. None may be inside another,
+///   where a link could redirect its mount point
+/// @param workingFolder the program's working directory. It is created if the image lacks it,
+///   unless it is inside a bind
+/// @param supervisor a command of [HostTools] that runs the program, or an empty list. It receives
+///   the program's command line as further arguments, and doesn't have the program's variables
 public record ImageRoot(
     Path host, List<Bind> binds, String workingFolder, List<String> supervisor) {
   static final String SCRATCH = "/tmp";

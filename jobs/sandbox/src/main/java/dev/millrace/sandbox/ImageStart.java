@@ -7,12 +7,12 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/// The commands that start a program inside an [ImageRoot].
+/// Builds the commands that start a sandboxed program inside a container image ([ImageRoot]).
 ///
-/// The program's variables, such as `LD_PRELOAD` or `BASH_ENV`, must not affect the [HostTools]
-/// that run before it, and must not appear on a command line. So they are passed under neutral
-/// names, as in `_v0='LD_PRELOAD=/lib/a.so'`. The last shell restores them just before it executes
-/// the program.
+/// The program's environment variables, such as `LD_PRELOAD` or `BASH_ENV`, must not affect the
+/// [HostTools] that run before it, and must not appear on a command line. So they are passed under
+/// neutral names, as in `_v0='LD_PRELOAD=/lib/a.so'`. The last shell restores them just before it
+/// executes the program.
 final class ImageStart {
   /// Removes the variables of the [HostTools], and those that their shells have added. It also
   /// replaces the node's umask with Docker's.
@@ -48,7 +48,8 @@ final class ImageStart {
         : shell(FIRST_PROCESS.formatted("exec \"$@\""), supervised(request));
   }
 
-  /// The supervisor's command, followed by the words with which it starts the program.
+  /// Returns the supervisor's command, followed by the command line with which it starts the
+  /// program.
   static List<String> supervised(SandboxRequest request) {
     List<String> words = new ArrayList<>(request.image().orElseThrow().supervisor());
     words.addAll(shell(enter(request), request.command()));

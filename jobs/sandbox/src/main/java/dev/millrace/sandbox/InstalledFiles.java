@@ -73,8 +73,8 @@ final class InstalledFiles {
     return all;
   }
 
-  /// Files that programs can do without, but complain about if they exist and can't be read, as
-  /// under Landlock.
+  /// Returns the files that programs can do without, but that cause warnings if they exist and
+  /// can't be read, as happens under Landlock.
   List<ExposedPath> startUpFiles() {
     List<ExposedPath> all = new ArrayList<>();
     add(root.resolve("etc/ssl/openssl.cnf"), all);

@@ -31,7 +31,8 @@ enum IsolationProperty {
     return title;
   }
 
-  /// The name in the output of `look.sh`; empty for properties that are tested elsewhere.
+  /// The property's name in the output of the self-test script `look.sh`, or an empty string if it
+  /// is tested elsewhere.
   String key() {
     return key;
   }

@@ -13,11 +13,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Starts programs through a [Launcher] on a machine without namespaces: under Landlock and a
+/// Starts sandboxed programs on a machine where namespaces, and therefore bubblewrap, aren't
+/// available. A helper process (a [Launcher]) runs each program under Landlock and a
 /// [SeccompAllowList], or without isolation if the kernel lacks Landlock.
 ///
-/// The launcher starts a shell without variables, which waits for a line. Nothing that a user
-/// supplied is executed before that line, not even through `LD_PRELOAD`.
+/// The launcher starts a shell with an empty environment, which waits for a line on its standard
+/// input. This class sends that line once the limits are in place. Nothing that a user supplied is
+/// executed before then, not even through `LD_PRELOAD`.
 final class LandlockStarter implements ProgramStarter {
   private static final int PIPE_BYTES = 64 * 1024;
 
@@ -101,7 +103,8 @@ final class LandlockStarter implements ProgramStarter {
             process, group, request.limits(), () -> true, () -> {}, cleanup, Optional.empty()));
   }
 
-  /// Git fails if `/etc/gitconfig` exists but is unreadable, and Java ignores `TMPDIR`.
+  /// Sets variables that keep common programs away from paths which Landlock denies. Git fails if
+  /// `/etc/gitconfig` exists but is unreadable, and Java ignores `TMPDIR`.
   private static void avoidDeniedPaths(
       SandboxRequest request, RealPaths paths, Map<String, String> environment) {
     environment.putIfAbsent("GIT_CONFIG_NOSYSTEM", "1");
@@ -120,7 +123,8 @@ final class LandlockStarter implements ProgramStarter {
         CgroupFiles.write(members, process.pid());
       }
     } catch (IOException _) {
-      // These levels only guarantee the limits that are enforced by polling.
+      // Joining is optional: without namespaces, only the limits enforced by polling are
+      // guaranteed.
     }
   }
 

@@ -18,7 +18,8 @@ import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
-/// The node's connection to one [LauncherMain], which runs one program at a time.
+/// The node's connection to one launcher process ([LauncherMain]). A launcher is a small helper JVM
+/// that starts sandboxed programs, one at a time, on machines without namespaces.
 final class Launcher implements AutoCloseable {
   private static final String JVM_OPTIONS =
       "-Xms8m -Xmx32m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:-UsePerfData -XX:+DisableAttachMechanism -XX:+DisplayVMOutputToStderr -Xlog:disable --enable-native-access=ALL-UNNAMED";

@@ -6,8 +6,9 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import org.jspecify.annotations.Nullable;
 
-/// A pool of idle launchers. It never holds more than the peak number of concurrent programs. A
-/// launcher sees none of its programs' data, so all jobs share the pool. Thread-safe.
+/// A pool of idle [Launcher]s, which are helper processes that start sandboxed programs. It never
+/// holds more than the peak number of concurrent programs. A launcher sees none of its programs'
+/// data, so all jobs share the pool. Thread-safe.
 final class LauncherPool implements AutoCloseable {
   private final ProcessStarter starter;
 
@@ -26,7 +27,7 @@ final class LauncherPool implements AutoCloseable {
     this.starter = starter;
   }
 
-  /// Lends a launcher until `cleanup` runs.
+  /// Borrows a launcher. It returns to the pool when the cleanup actions in `cleanup` are run.
   Launcher take(CleanupSteps cleanup) throws IOException {
     Launcher waiting = poll();
     Launcher taken = waiting != null ? waiting : new Launcher(starter);

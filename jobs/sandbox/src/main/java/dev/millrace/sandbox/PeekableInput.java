@@ -48,8 +48,8 @@ final class PeekableInput extends BlockInput {
     return headLength - position + source.available();
   }
 
-  /// The first bytes as text. Waits for them, or for the stream's end. The stream's reader still
-  /// gets them, too.
+  /// Returns up to the first 1 KiB as text, blocking until it has arrived or the stream has ended.
+  /// The bytes can still be read from the stream afterwards.
   synchronized String head() {
     try {
       while (headLength < HEAD_BYTES) {

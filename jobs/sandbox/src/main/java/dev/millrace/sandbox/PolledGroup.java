@@ -14,9 +14,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// Enforces limits by measuring the descendants of one process, where no cgroup does it. A program
-/// can exceed a limit until the next poll. Any controllers that the machine does have still apply.
-/// Thread-safe.
+/// Enforces a sandbox's resource limits by polling the descendants of one process, where no cgroup
+/// enforces them. A program can exceed a limit until the next poll. Any cgroup controllers that the
+/// machine does have still apply. Thread-safe.
 final class PolledGroup implements Cgroup {
   /// A folder on disk is measured once in this many polls, because all its files must be listed.
   private static final int POLLS_PER_WALK = 20;
@@ -30,8 +30,8 @@ final class PolledGroup implements Cgroup {
   /// Shared pages are worth measuring only if they could add more than this to the total.
   private static final long NEGLIGIBLE_BYTES = 16 * ByteUnits.MIB;
 
-  /// Measuring shared pages walks the page tables, so the next measurement is delayed by one poll
-  /// for every this many bytes in use.
+  /// Measuring shared pages is slow, because it walks the page tables. It is therefore repeated
+  /// less often for large programs: once in `bytes in use / WALKED_BYTES_PER_POLL` polls.
   private static final long WALKED_BYTES_PER_POLL = 128 * ByteUnits.MIB;
 
   /// The memory of all processes, and that of the largest one. Both include files in memory.
@@ -73,7 +73,8 @@ final class PolledGroup implements Cgroup {
     this.earlierCpuNanos = reapedCpuNanos(root);
   }
 
-  /// The group of a sandbox whose `/dev/shm`, and perhaps `/tmp`, are file systems in memory.
+  /// Creates a group for a bubblewrap sandbox, whose `/dev/shm`, and perhaps `/tmp`, are in-memory
+  /// file systems.
   static PolledGroup inNamespace(
       Cgroup cgroup, ProcessHandle bubblewrap, SandboxLimits limits, boolean scratchInMemory) {
     return new PolledGroup(
@@ -84,13 +85,15 @@ final class PolledGroup implements Cgroup {
         Optional.empty());
   }
 
-  /// The group of the next program of a launcher.
+  /// Creates a group for the next program that a [Launcher] starts, whose scratch folder is on
+  /// disk.
   static PolledGroup onDisk(
       Cgroup cgroup, ProcessHandle launcher, SandboxLimits limits, Path scratch) {
     return new PolledGroup(cgroup, launcher, limits, List.of(), Optional.of(scratch));
   }
 
-  /// If the machine runs out of memory between two polls, the kernel should spare the node.
+  /// Makes a process the OOM killer's first choice, so that the node survives if the machine runs
+  /// out of memory between two polls.
   static void preferAsOomVictim(long process) {
     try {
       CgroupFiles.write(Path.of("/proc/" + process + "/oom_score_adj"), 1000);
@@ -205,7 +208,8 @@ final class PolledGroup implements Cgroup {
           .equals(Files.getAttribute(Path.of(mount), "unix:dev"))) {
         return 0; // bubblewrap is still setting up
       }
-      // In this order, a process that exits in between gives 0.
+      // Read the free space first, so that the result is 0 if the process exits between the two
+      // calls.
       long freeBytes = inside.toFile().getFreeSpace();
       return Math.max(0, inside.toFile().getTotalSpace() - freeBytes);
     } catch (IOException _) {

@@ -10,8 +10,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// A cgroup that limits this process itself. It doesn't require root if the machine lets users
-/// create cgroups.
+/// A cgroup with which a volunteer process (one that donates a PC's spare CPU time) limits its own
+/// CPU and memory use. It doesn't require root if the machine lets users create cgroups.
 public final class ProcessCgroup implements AutoCloseable {
   private static final int THREADS = 4096;
   private static final String NAME = "millrace-volunteer";
@@ -28,7 +28,8 @@ public final class ProcessCgroup implements AutoCloseable {
 
   private ProcessCgroup() {}
 
-  /// Moves this process into a new group, as far as the machine allows that.
+  /// Moves this process into a new cgroup with these limits. If the machine doesn't allow that, the
+  /// process stays unlimited.
   public static ProcessCgroup enter(double cores, long memoryBytes) {
     var own = new ProcessCgroup();
     try {

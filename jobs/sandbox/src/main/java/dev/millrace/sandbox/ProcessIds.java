@@ -27,7 +27,8 @@ final class ProcessIds {
   /// there are. Consecutive ids wouldn't work, because many programs add the time to them.
   private static final int GOLDEN_STEP = 0x9E37_79B9;
 
-  /// The highest first ids under the two usual values of `kernel.pid_max`.
+  /// The upper bounds for a sandbox's first id, under the two usual values of `kernel.pid_max`.
+  /// They are tried in order.
   private static final List<Long> RANGES = List.of(4_000_000L, 30_000L);
 
   private static final String SCRIPT =

@@ -3,7 +3,8 @@ package dev.millrace.sandbox;
 import dev.millrace.base.SandboxLevel;
 import java.nio.file.Path;
 
-/// Starts programs at one level of isolation.
+/// Starts sandboxed programs at one level of isolation: either in bubblewrap, or through a launcher
+/// process on a machine without namespaces.
 sealed interface ProgramStarter permits BubblewrapStarter, LandlockStarter {
   SandboxLevel level();
 

@@ -5,8 +5,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 
-/// A folder with a `sitecustomize.py` that makes Python flush each line of its standard output, but
-/// only if that goes to the job log. `PYTHONUNBUFFERED` would also slow down `python3 a.py > out`.
+/// Provides a folder with a `sitecustomize.py` that makes Python programs flush each line of
+/// standard output, so that it appears promptly in the job log. It does so only if the output goes
+/// to the log. Setting `PYTHONUNBUFFERED` instead would also slow down `python3 a.py > out`.
 public final class PythonSite {
   /// The folder's path in a sandbox with namespaces.
   static final String INSIDE = "/etc/python-log";
@@ -16,14 +17,15 @@ public final class PythonSite {
 
   private PythonSite() {}
 
-  /// Adds the folder to a program's variables. The program must also set `MILLRACE_LOG_PIPE` to a
-  /// path of the log's pipe.
+  /// Adds the folder to a program's `PYTHONPATH`. `MILLRACE_LOG_PIPE` must also be set to the path
+  /// of the log's pipe.
   public static void enable(Map<String, String> environment) {
     environment.merge(
         VARIABLE, INSIDE, (given, _) -> given.isEmpty() ? INSIDE : INSIDE + ":" + given);
   }
 
-  /// Replaces the folder's path by the real one, for a program that runs without namespaces.
+  /// Replaces the sandbox path in `PYTHONPATH` with the folder's real path, for a program that runs
+  /// without namespaces.
   static void relocate(Map<String, String> environment, ExposedFiles shown) {
     environment.computeIfPresent(
         VARIABLE,

@@ -4,10 +4,11 @@ import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
 import java.nio.file.Path;
 
-/// A file of this machine that a program can see but not change.
+/// A file of this machine, such as a script sent along with a job, that a sandboxed program can see
+/// but not change.
 ///
 /// @param host the absolute path of a regular file. The program can execute it if its owner can
-/// @param inside the path at which the program sees it: a normal path under `/program/`
+/// @param inside the path at which the program sees it: a normalized path under `/program/`
 /// @param folder whether `host` is a folder instead, whose content never changes
 public record ReadOnlyFile(Path host, String inside, boolean folder) {
   /// The folder for shipped files inside the sandbox.

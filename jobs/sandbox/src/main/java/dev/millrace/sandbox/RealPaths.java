@@ -12,24 +12,26 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Replaces the fixed paths of a sandbox by real ones, for a program that runs without namespaces.
+/// Rewrites the fixed paths that a sandbox normally provides, such as `/program` and `/out`, to
+/// real paths on the machine. This is needed for a program that runs without namespaces, where
+/// nothing can be mounted at those paths.
 ///
-/// Inside a longer text, such as a shell command, only paths to the run's own files are replaced.
-/// If `count.py` is shipped, then `python3 /program/count.py` changes, but `awk '/program/'` and
-/// `cat /usr/program/count.py` don't. The contents of scripts never change.
+/// Inside a longer text, such as a shell command, only paths to the program's own files are
+/// replaced. If `count.py` is shipped with the job, then `python3 /program/count.py` changes, but
+/// `awk '/program/'` and `cat /usr/program/count.py` don't. The contents of scripts never change.
 public final class RealPaths {
   /// The characters that need no quoting in a shell or in `PATH`.
   private static final Pattern PLAIN = Pattern.compile("[\\w/.@+-]+");
 
-  /// A path starts a word, or follows a short option as in `-I/program/lib`. It doesn't follow an
-  /// expansion, as in `"$dir"/program/lib`.
+  /// A lookbehind for the start of a path. A path starts a word, or follows a short option as in
+  /// `-I/program/lib`. It doesn't follow an expansion, as in `"$dir"/program/lib`.
   private static final String BEFORE =
       "(?:(?<![\\p{L}\\p{N}_/.~})*-])|(?<=\\s-[A-Za-z]))(?<!\\$\\w{1,64}\")(?<![})]\")";
 
   private static final String AFTER = "(?![\\p{L}\\p{N}_.-])";
 
-  /// The uses of the folder itself that can't be a search pattern: `cd /program`, and an unquoted
-  /// glob such as `/program/*.R`.
+  /// Matches the uses of `/program` itself that can't be a search pattern: `cd /program`, and an
+  /// unquoted glob such as `/program/*.R`.
   private static final String PROGRAM_FOLDER =
       "(?<=\\bcd )/program(?=/?(?:[\\s;&|)]|$))|(?<=\\s)/program(?=/[\\w.-]*\\*)";
 
@@ -43,7 +45,8 @@ public final class RealPaths {
   private final Path scratch;
   private final Pattern ownFile;
 
-  /// @param folder contains `program`, and gets a link to each [ReadOnlyFolder]
+  /// @param folder the run's real folder. It must contain the subfolder `program`, and a link to
+  ///   each [ReadOnlyFolder] is created in it
   RealPaths(SandboxRequest request, Path folder, Path scratch, CleanupSteps cleanup)
       throws IOException {
     this.request = request;
@@ -62,7 +65,8 @@ public final class RealPaths {
     }
   }
 
-  /// A path is inserted into commands without quotes, so a home such as `My Data` needs an alias.
+  /// Returns a path to `folder` that needs no shell quoting. Paths are inserted into commands
+  /// without quotes, so a data directory such as `My Data` needs a symbolic link as an alias.
   private static Path withPlainName(Path folder, CleanupSteps cleanup) throws IOException {
     if (PLAIN.matcher(folder.toString()).matches()) {
       return folder;

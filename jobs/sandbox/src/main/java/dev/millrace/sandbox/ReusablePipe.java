@@ -11,8 +11,9 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
-/// A pipe that carries successive streams. Only a read end stays open between them. Each stream
-/// opens its own ends through `/proc`, and ends when its last writer closes.
+/// A pipe that serves as standard input or output for one program after another in a reusable
+/// sandbox. Only a read end stays open between programs. Each use opens its own ends through
+/// `/proc`, and reaches end of file when its last writer closes.
 ///
 /// A named pipe wouldn't work: a program that opens `/dev/stdin` after the last byte was written
 /// would wait for another writer.
@@ -20,7 +21,7 @@ final class ReusablePipe {
   private final Path path;
   private final FileInputStream rest;
 
-  /// @param cleanup gets the steps that close the pipe
+  /// @param cleanup collects the cleanup actions that close the pipe
   ReusablePipe(int capacityBytes, CleanupSteps cleanup) throws IOException {
     int descriptor = Libc.pipe(capacityBytes);
     cleanup.add(() -> Libc.close(descriptor));

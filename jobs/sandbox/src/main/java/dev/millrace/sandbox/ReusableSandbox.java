@@ -18,9 +18,10 @@ import java.util.concurrent.Semaphore;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// A sandbox whose first process, `init.sh`, starts one run after another. The sandbox ends after
-/// the first run that fails, or that leaves behind anything that isn't cleaned up. See decision
-/// 208. Thread-safe.
+/// A sandbox that runs several programs in turn, to avoid the cost of setting up a new one for
+/// each. Its first process, the shell script `init.sh`, starts each program (a *run*) and prints
+/// its exit status. The sandbox ends after the first run that fails, or that leaves behind anything
+/// that isn't cleaned up. See decision 208. Thread-safe.
 ///
 /// ```
 /// idle ──▶ running ──▶ finished ──▶ idle      start, the program's end, the run's close
@@ -121,7 +122,8 @@ final class ReusableSandbox implements AutoCloseable {
     return start(request, Optional.empty());
   }
 
-  /// Starts a command after which the first process does the steps of `wrapper`.
+  /// Starts a command. When it exits, the first process does the follow-up work that `wrapper`
+  /// describes.
   synchronized Optional<RunningProgram> start(
       SandboxRequest request, Optional<CommandWrapper> wrapper) {
     if (ended || current != null || !supervised.restartTime(request.limits().timeMillis())) {
@@ -243,7 +245,8 @@ final class ReusableSandbox implements AutoCloseable {
     private final InputStream stderr;
     private final long earlierCpuNanos = supervised.cpuNanos();
 
-    /// The value is empty when the run ends together with the sandbox.
+    /// Completes with the run's outcome, or with empty if the run ended together with the sandbox,
+    /// whose outcome then applies.
     private final CompletableFuture<Optional<SandboxEnd>> end = new CompletableFuture<>();
 
     Run(CleanupSteps streams) throws IOException {

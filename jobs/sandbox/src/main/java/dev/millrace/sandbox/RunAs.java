@@ -1,11 +1,11 @@
 package dev.millrace.sandbox;
 
-/// The users that sandboxed programs run as.
+/// The Unix user and group ids that sandboxed programs run as.
 public final class RunAs {
-  /// The user and group that programs see inside.
+  /// The user and group id that programs see inside the sandbox.
   static final int INSIDE = 1000;
 
-  /// The user and group of programs outside the sandbox when this process runs as root. No
+  /// The user and group id that programs have on the host when this process runs as root. No
   /// distribution assigns this number: it is between Debian's reserved range and the range of
   /// systemd's dynamic users. It also exists in a container that maps only 65,536 users. When this
   /// process runs as another user, programs run as that user.

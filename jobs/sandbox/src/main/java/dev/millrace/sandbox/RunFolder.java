@@ -16,12 +16,15 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 
-/// The files of one run on a machine without namespaces: `program/` has the shipped files, and
-/// `tmp/` is the scratch space. Landlock doesn't hide whether a path exists, so the folder's name
-/// is random at the restricted level. At the level none, programs can create sockets in their
-/// scratch space, so its path must be short instead.
+/// The folder for one run of a program on a machine without namespaces: `program/` has the files
+/// shipped with the job, and `tmp/` is the scratch space.
+///
+/// At the sandbox level `restricted`, the folder has a random name, because Landlock doesn't hide
+/// whether a path exists. At the level `none`, programs can create sockets in their scratch space,
+/// so its path must be short instead.
 final class RunFolder {
-  /// The suffix of the folder that holds all of these, next to the [ExposedFiles].
+  /// The suffix of the parent folder of all run folders, which is next to the folder of the
+  /// [ExposedFiles].
   static final String PARENT = "-runs";
 
   /// The path of a socket has at most 107 bytes, and Python's `multiprocessing` adds 32 to
@@ -41,7 +44,8 @@ final class RunFolder {
   private final Path scratch;
   private final List<Path> readable = new ArrayList<>();
 
-  /// @param cleanup removes the folder. No process of the run may be left by then
+  /// @param cleanup collects the action that removes the folder, which must run only after all the
+  ///   program's processes have ended
   /// @param name distinguishes the run from the others of this sandbox
   RunFolder(
       ExposedFiles shown,
@@ -130,8 +134,8 @@ final class RunFolder {
     return file;
   }
 
-  /// Hard links are preferred, because Python looks for modules beside the target of a symbolic
-  /// link, and `find` doesn't follow one.
+  /// Makes the file or folder `source` appear at `target`. Hard links are preferred, because Python
+  /// looks for modules beside the target of a symbolic link, and `find` doesn't follow one.
   private void link(Path source, Path target) throws IOException {
     createFolder(Objects.requireNonNull(target.getParent()));
     try (Stream<Path> files = Files.walk(source)) {

@@ -23,8 +23,10 @@ public interface RunningProgram extends AutoCloseable {
   ///   failure of the program's on-disk scratch space
   SandboxEnd await();
 
-  /// Waits until the program runs [BackgroundProcesses#HOLD] and its other processes have exited or
-  /// are idle, and then lets it continue. Returns early if the program ends.
+  /// Waits for the background processes of a shell command. When the command has finished, its
+  /// wrapper script runs [BackgroundProcesses#HOLD]. This method waits for that, and then until the
+  /// other processes have exited or are idle, and lets the script continue. Returns early if the
+  /// program ends.
   ///
   /// @param outputWaits whether the caller is currently holding up the program's standard output
   /// @return the names of the idle processes, which were killed
@@ -32,7 +34,7 @@ public interface RunningProgram extends AutoCloseable {
     return List.of();
   }
 
-  /// Whether its `/tmp` is a [DiskScratch.Folder].
+  /// Whether the program's `/tmp` is on disk (a [DiskScratch.Folder]) rather than in memory.
   default boolean scratchOnDisk() {
     return false;
   }
@@ -54,7 +56,7 @@ public interface RunningProgram extends AutoCloseable {
     kill();
   }
 
-  /// Whether it has reached its time limit. It may still be handling SIGTERM.
+  /// Whether the program has reached its time limit. It may still be handling SIGTERM.
   default boolean isOutOfTime() {
     return false;
   }
@@ -68,7 +70,7 @@ public interface RunningProgram extends AutoCloseable {
 
   void resume();
 
-  /// Restarts the time limit, for a program that was started ahead of its work.
+  /// Restarts the time limit, for a program that was started in advance, before its work was ready.
   ///
   /// @return false if the program has ended or is being stopped
   default boolean restartTime() {

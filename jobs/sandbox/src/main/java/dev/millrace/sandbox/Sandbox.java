@@ -6,9 +6,9 @@ import java.util.Optional;
 
 /// Runs untrusted programs in isolation from everything else on this machine. Thread-safe.
 public interface Sandbox {
-  /// The result of the sandbox's self-test on this machine. The first call runs the test, which
-  /// takes about a second. A complete report is kept. An incomplete report is kept for ten seconds,
-  /// so a repair takes effect without a restart.
+  /// Returns the result of the sandbox's self-test on this machine. The first call runs the test,
+  /// which takes about a second. A passing ("complete") report is cached for good. A failing one is
+  /// cached for ten seconds, so that a repair takes effect without a restart.
   SandboxReport report();
 
   /// Starts a program. The caller must close the result.
@@ -29,7 +29,8 @@ public interface Sandbox {
     return start(run.wrapped(request));
   }
 
-  /// Ends the sandboxes that wait for further runs of a job. Otherwise they end within seconds.
+  /// Stops the idle sandboxes that are kept for further runs of a job. Otherwise they stop by
+  /// themselves within seconds.
   default void endJob(String job) {}
 
   /// Returns the parent folder for every [ReadOnlyFolder], creating it if necessary. The user that

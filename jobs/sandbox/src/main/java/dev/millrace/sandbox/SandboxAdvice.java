@@ -50,23 +50,23 @@ final class SandboxAdvice {
   static final String LANDLOCK =
       "fix the bubblewrap problem that 'millrace doctor' reports, or use Linux 5.13 or later with 'landlock' in the lsm= boot parameter";
 
-  /// How bubblewrap fails if the machine forbids namespaces, or a container's seccomp filter
-  /// refuses any step of their set-up.
+  /// Matches bubblewrap's error messages for a machine that forbids namespaces, or for a container
+  /// whose seccomp filter refuses a step of setting them up.
   private static final Pattern SET_UP_STEP =
       Pattern.compile(
           "bwrap: .*(namespace|[ug]id map|setgroups|loopback|/ slave|mount (proc|tmpfs|devpts)|pivot_root|Operation not permitted|Unknown option).*");
 
   private SandboxAdvice() {}
 
-  /// Whether bubblewrap's message shows that the machine lacks a facility. Other failures must not
-  /// lower the level.
+  /// Whether bubblewrap's error message shows that the machine doesn't allow namespaces. Only then
+  /// may Millrace fall back to a weaker sandbox level.
   static boolean lacksNamespaces(String why, MachineFacts facts) {
     return SET_UP_STEP.matcher(why).matches() && !namespaces(why, facts).equals(REPORT);
   }
 
-  /// The advice for a property whose test did not finish.
+  /// Returns the advice for a self-test that did not finish.
   ///
-  /// @param end how the program of the test ended
+  /// @param end how the test's program ended
   static String untested(SandboxEnd end) {
     return end instanceof SandboxEnd.OutOfTime ? BUSY : REPORT;
   }

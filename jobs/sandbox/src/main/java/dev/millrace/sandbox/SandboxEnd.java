@@ -17,15 +17,16 @@ public sealed interface SandboxEnd {
   /// The program took longer than allowed and was ended.
   record OutOfTime(long limitMillis) implements SandboxEnd {}
 
-  /// Polling found too many processes and threads. Under a cgroup, `fork` fails instead.
+  /// The program was killed because polling found too many processes and threads. Where a cgroup
+  /// enforces the limit, `fork` fails instead.
   record OutOfProcesses() implements SandboxEnd {}
 
-  /// Polling found more scratch files than allowed. In a file system of that size, writes fail
-  /// instead.
+  /// The program was killed because polling found more scratch data than allowed. Where the scratch
+  /// file system has a fixed size, writes fail instead.
   record OutOfScratch() implements SandboxEnd {}
 
-  /// The sandbox could not be set up; the program never ran.
+  /// The sandbox could not be set up, so the program never ran.
   ///
-  /// @param why one line
+  /// @param why a one-line explanation
   record Refused(String why) implements SandboxEnd {}
 }

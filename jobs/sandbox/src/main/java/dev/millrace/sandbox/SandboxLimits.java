@@ -3,7 +3,7 @@ package dev.millrace.sandbox;
 import dev.millrace.base.ByteUnits;
 import dev.millrace.base.MillraceException;
 
-/// The resources that one attempt may use.
+/// The resources that one execution of a sandboxed program may use.
 ///
 /// @param memoryBytes the memory of all its processes together, at least 8 MiB. It includes
 ///   `/dev/shm`, and the scratch files, unless they are in a [DiskScratch]

@@ -9,19 +9,25 @@ import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A pool of sandboxes that successive runs of a job reuse. Runs of different jobs never share a
-/// sandbox. A job has at most as many sandboxes as it had concurrent runs. Thread-safe.
+/// A pool of sandboxes that are reused for successive runs (executions) of a job's command, to
+/// avoid setting up a new one each time. Runs of different jobs never share a sandbox. A job has at
+/// most as many sandboxes as it had concurrent runs. Thread-safe.
 final class SandboxPool {
   private static final Logger LOG = LoggerFactory.getLogger(SandboxPool.class);
 
-  /// A shell can inherit these variables, but can't set them like others.
+  /// Variables that the shell treats specially. A reused sandbox sets each run's variables from a
+  /// shell, which can't assign these in the ordinary way, so a request that has one gets a new
+  /// sandbox.
   private static final Pattern SHELL_VARIABLE =
       Pattern.compile(
           "BASH.*|E?UID|PPID|GROUPS|SHELLOPTS|OPTIND|S?RANDOM|SECONDS|LINENO|EPOCH.*|FUNCNAME|DIRSTACK|HISTCMD");
 
-  /// Everything about a sandbox that is fixed when it is set up.
+  /// Everything about a sandbox that is fixed when it is set up. A run can reuse only a sandbox
+  /// with an equal key.
   ///
-  /// @param identities distinguish each file from a later replacement at the same path
+  /// @param setUp the request without its command and variables, which may differ between runs
+  /// @param identities the file system identity of each file, which distinguishes it from a later
+  ///   replacement at the same path
   private record Key(String job, SandboxRequest setUp, List<Map<String, Object>> identities) {
     static Key of(String job, SandboxRequest request) {
       return new Key(

@@ -7,7 +7,8 @@ import dev.millrace.base.SandboxLevel;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Which properties this machine's sandbox has. Each was tested by an attempt to break it.
+/// The result of the sandbox's self-test: which isolation properties hold on this machine. Each was
+/// tested by an attempt to break it.
 ///
 /// @param level the best level for which the machine has the facilities, which is the one tested
 public record SandboxReport(SandboxLevel level, List<Property> properties) {
@@ -21,7 +22,8 @@ public record SandboxReport(SandboxLevel level, List<Property> properties) {
     Check.that(!properties.isEmpty(), "a report without properties");
   }
 
-  /// One isolation property: something that programs must not be able to do.
+  /// The test result for one isolation property, which is something that programs must not be able
+  /// to do.
   ///
   /// @param name a few words, the same on every machine
   /// @param needed whether programs are refused when the property doesn't hold. False for
@@ -59,7 +61,8 @@ public record SandboxReport(SandboxLevel level, List<Property> properties) {
     return new SandboxReport(all);
   }
 
-  /// Whether every property holds that its level claims. The caller decides who may use that level.
+  /// Whether the self-test passed: every property that the level requires holds. The caller decides
+  /// who may use that level.
   public boolean complete() {
     return properties.stream().noneMatch(SandboxReport::refuses);
   }
@@ -86,7 +89,8 @@ public record SandboxReport(SandboxLevel level, List<Property> properties) {
     return !property.holds() && property.needed();
   }
 
-  /// The resources that are not limited for programs, one word each, such as `processors`.
+  /// Returns the resources whose limits this machine can't enforce, one word each, such as
+  /// `processors` for CPU time.
   public List<String> notLimited() {
     boolean processors =
         properties.stream()

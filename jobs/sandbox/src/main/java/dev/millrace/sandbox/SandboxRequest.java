@@ -50,7 +50,8 @@ public record SandboxRequest(
 
   private static final Pattern VARIABLE = Pattern.compile("[A-Za-z_][A-Za-z0-9_]{0,254}");
 
-  /// How far a program is trusted. The first two differ only at the restricted level.
+  /// How far a program is trusted. `STRICT` and `RELAXED` differ only at the sandbox level
+  /// `restricted`, which has no namespaces.
   public enum Trust {
     /// The program or its input may be hostile.
     STRICT,

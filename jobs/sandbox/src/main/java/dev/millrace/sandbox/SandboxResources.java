@@ -22,13 +22,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Everything that a sandbox has set up on its machine: its files, its cgroups, and the thread that
-/// starts processes. Thread-safe.
+/// starts processes. An *attempt* is one execution of a program. Thread-safe.
 ///
 /// ```
 /// <folder>/filter             the seccomp program
 /// <folder>/groups             the list of cgroups that were created
 /// <folder>/attempts/…         the files of running attempts
-/// <folder>/shown              what programs see; for root <a public folder>/TAG
+/// <folder>/shown              files prepared for programs; as root, <a public folder>/TAG
 /// <shown>-views               stored files that programs see
 /// <shown>-environments        unpacked environments
 /// <shown>-runs                the folders of runs without namespaces
@@ -176,12 +176,13 @@ final class SandboxResources implements AutoCloseable {
     return starter;
   }
 
-  /// The files that programs can see. Absent when root found no folder for them.
+  /// Returns the folder of files prepared for programs. It is absent if the node runs as root and
+  /// found no folder that the programs' user can enter.
   Optional<ExposedFiles> shown() {
     return shown;
   }
 
-  /// The place of scratch, which is present whenever [#shown] is.
+  /// Returns the manager of scratch space, which is present whenever [#shown] is.
   Optional<ScratchLocation> scratch() {
     return scratch;
   }
@@ -247,7 +248,8 @@ final class SandboxResources implements AutoCloseable {
     });
   }
 
-  /// The shells of this sandbox, created at the first call.
+  /// Returns the pool of shells that are started in advance to launch programs, creating it on the
+  /// first call.
   synchronized WarmShells shells(Path shell) {
     WarmShells made = shells;
     if (made == null) {
@@ -274,7 +276,7 @@ final class SandboxResources implements AutoCloseable {
     }
   }
 
-  /// Keeps watch over an attempt from now until it is closed.
+  /// Starts enforcing an attempt's limits, and tracks the attempt until it is closed.
   SupervisedProcess watch(SupervisedProcess.Parts parts) {
     SupervisedProcess supervised = SupervisedProcess.watch(parts, clock);
     supervisedProcesses.removeIf(SupervisedProcess::isClosed);
@@ -297,7 +299,7 @@ final class SandboxResources implements AutoCloseable {
       closeGroups();
       Files.deleteIfExists(filter());
       Files.deleteIfExists(attemptsFolder());
-      if (cleared) { // If left, it signals leftovers to the next start.
+      if (cleared) { // Otherwise keep the folder, so that the next start cleans up.
         Files.deleteIfExists(folder);
       }
     } catch (IOException e) {

@@ -10,20 +10,22 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 
-/// A snapshot, taken from outside, of everything that a run can change in its sandbox. A sandbox is
-/// reused only while this equals its state before the first run.
+/// A snapshot, taken from outside, of everything that a program can change in its sandbox. A
+/// sandbox is reused for another program only while this equals its initial state.
 ///
-/// @param files the mode and attributes of each file that runs own, by path
-/// @param inherited the limits and priorities that runs inherit from the first process
+/// @param files the mode and attributes of each file that programs own, by path
+/// @param inherited the limits and priorities that programs inherit from the sandbox's first
+///   process
 /// @param traffic the network counters, which matter because a closed connection still holds its
 ///   port
 record SandboxState(Map<Path, List<Object>> files, List<String> inherited, String traffic) {
   private static final List<String> WRITABLE = List.of("tmp", "dev/shm", "dev/mqueue", "dev/pts");
 
-  /// A new sandbox has fewer files than this.
+  /// The maximum number of files to examine. A new sandbox has fewer, so reaching this number
+  /// already shows a change.
   private static final int MAX_FILES = 16;
 
-  /// The places of the nice value and the scheduling policy in proc_pid_stat(5).
+  /// The field indexes of the nice value and the scheduling policy in proc_pid_stat(5).
   private static final int NICE = 18;
 
   private static final int POLICY = 40;
@@ -31,9 +33,9 @@ record SandboxState(Map<Path, List<Object>> files, List<String> inherited, Strin
   private static final int S_IFMT = 0170000;
   private static final int S_IFDIR = 0040000;
 
-  /// Reads the state. No process but the first may run in the sandbox.
+  /// Reads the state. Only the sandbox's first process may be running.
   ///
-  /// @param first the folder of the first process in `/proc`
+  /// @param first the `/proc` folder of that process
   static SandboxState read(Path first, List<ReusablePipe> pipes, KernelFiles proc)
       throws IOException {
     Map<Path, List<Object>> files = new HashMap<>();

@@ -21,12 +21,12 @@ final class ScopeCall {
 
   private ScopeCall() {}
 
-  /// The words of the command.
+  /// Returns the `busctl` command line.
   ///
   /// @param unit the name of the scope
-  /// @param process the first process in the scope
-  /// @param group the group of this process, in the kernel's tree
-  /// @param limits reads a file of that group
+  /// @param process the id of the first process in the scope
+  /// @param group this process's cgroup, as a path in the kernel's hierarchy
+  /// @param limits returns the contents of a named file of that cgroup, such as `memory.max`
   static List<String> words(
       Path busctl,
       ScopePlan plan,
@@ -73,13 +73,16 @@ final class ScopeCall {
     properties.add(words);
   }
 
-  /// Copies a limit from a file of the kernel. The file contains a number or `max`, or is missing.
+  /// Adds a limit whose value was read from a cgroup file. Nothing is added if the value is `max`
+  /// or missing.
   private void limit(String name, String value) {
     if (value.matches("[0-9]+")) {
       property(name, "t", value);
     }
   }
 
+  /// Adds the CPU quota.
+  ///
   /// @param value the content of `cpu.max`: the quota and the period, in microseconds
   private void processors(String value) {
     if (value.matches("[0-9]+ [1-9][0-9]*")) {

@@ -17,11 +17,14 @@ enum ScopePlan {
   /// A process in a login session asks the user's manager for a scope that holds it and its
   /// programs.
   USER_MOVED,
-  /// A service of the system that runs as an ordinary user gets no scope. Only a change of its
-  /// unit's file can help.
+  /// A system service that runs as an ordinary user gets no scope. Only a change to its unit file
+  /// can help.
   NONE;
 
-  /// @param group the group of this process, in the kernel's tree
+  /// Chooses the plan for this process.
+  ///
+  /// @param user the process's Unix user id
+  /// @param group the process's cgroup, as a path in the kernel's hierarchy
   static ScopePlan of(int user, Path group) {
     if (user == 0) {
       return SYSTEM_BESIDE;

@@ -21,8 +21,8 @@ interface Scopes extends AutoCloseable {
 
   /// Asks for a scope.
   ///
-  /// @param group the group of this process, in the kernel's tree
-  /// @param folder the path of this group in the file system
+  /// @param group this process's cgroup, as a path in the kernel's hierarchy
+  /// @param folder the path of that cgroup in the file system
   Response requestScope(Path group, Path folder);
 
   /// Ends the processes that keep the scopes alive.

@@ -13,7 +13,8 @@ import static dev.millrace.sandbox.SeccompFilter.RETURN;
 
 import java.util.List;
 
-/// The seccomp program of the restricted level, built from `allowed-calls.txt`.
+/// Builds the seccomp filter for the *restricted* sandbox level, which is used on machines without
+/// namespaces. Only the system calls in `allowed-calls.txt` are allowed.
 ///
 /// A program at that level usually runs with the node's user id. Landlock keeps it from opening the
 /// node's files and memory. This filter blocks the other things that a user may do to their own
@@ -36,10 +37,12 @@ final class SeccompAllowList {
     /// Allowed for process 0, which means the caller.
     SELF,
     SIGNAL,
-    /// In the strict profile it succeeds without effect, so that `tar`, `cp` and `gzip` work.
+    /// A call that changes file metadata. Unless the request is `relaxed`, it succeeds without
+    /// effect, so that `tar`, `cp` and `gzip` work.
     METADATA,
-    /// Works like [#METADATA], but touching a path fails, because callers take success to mean that
-    /// the file exists.
+    /// A call that sets file times. It works like [#METADATA], except that setting a path's times
+    /// to the present fails, because callers such as `touch` take success to mean that the file
+    /// exists.
     TOUCH
   }
 
@@ -68,13 +71,14 @@ final class SeccompAllowList {
   private static final int SOCK_STREAM = 1;
   private static final int SOCK_SEQPACKET = 5;
 
-  /// Duplicates, flags, locks, pipe sizes and seals. Owners, leases and notifications are left out,
-  /// because they signal or block other processes.
+  /// The allowed `fcntl` commands, which cover duplicating descriptors, flags, locks, pipe sizes
+  /// and file seals. Owners, leases and notifications are left out, because they signal or block
+  /// other processes.
   private static final int[] FCNTL_COMMANDS = {
     0, 1, 2, 3, 4, 5, 6, 7, 36, 37, 38, 1030, 1031, 1032, 1033, 1034
   };
 
-  /// `FIONREAD`, `FIONBIO`, `FIONCLEX` and `FIOCLEX`.
+  /// The allowed `ioctl` requests: `FIONREAD`, `FIONBIO`, `FIONCLEX` and `FIOCLEX`.
   private static final int[] IOCTL_REQUESTS = {0x541B, 0x5421, 0x5450, 0x5451};
 
   private final SeccompFilter filter;
@@ -86,8 +90,12 @@ final class SeccompAllowList {
     this.filter = new SeccompFilter(architecture);
   }
 
-  /// @param relaxed see [SandboxRequest.Trust#RELAXED]
-  /// @param keepsTimes see [EnvironmentFolder.Access#UNPACK]
+  /// Returns the compiled filter.
+  ///
+  /// @param relaxed whether to allow signals and metadata changes, for
+  ///   [SandboxRequest.Trust#RELAXED]
+  /// @param keepsTimes whether the program may set the times of open files, for
+  ///   [EnvironmentFolder.Access#UNPACK]
   static byte[] bytes(
       Architecture architecture, int landlockAbi, boolean relaxed, boolean keepsTimes) {
     SeccompAllowList list = new SeccompAllowList(architecture, keepsTimes);
@@ -138,7 +146,8 @@ final class SeccompAllowList {
     filter.add(RETURN, result);
   }
 
-  /// Landlock doesn't check access mode 3, and its early versions let a reader truncate a file.
+  /// Denies opening a file with access mode 3, which Landlock doesn't check. Also denies `O_TRUNC`
+  /// with read-only access, because early Landlock versions let a reader truncate a file.
   private void open(int call, int flags) {
     filter.jump(JUMP_EQUAL, call, 0, 7);
     filter.add(LOAD_WORD, flags);

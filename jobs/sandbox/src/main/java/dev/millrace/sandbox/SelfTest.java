@@ -24,9 +24,12 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/// Tries to break each property of a sandbox, in real sandboxes on this machine. This takes less
-/// than a second, and twenty times as long on a machine that is emulated or very busy. One run
-/// tests all properties that can be tested together. Four more runs test one limit each.
+/// Tests this machine's sandbox by running programs that try to break out of it or exceed its
+/// limits. Each [IsolationProperty] that is tested becomes a line of the [SandboxReport].
+///
+/// One run tests all properties that can be tested together, and four more runs test one limit
+/// each. This takes less than a second, or twenty times as long on a machine that is emulated or
+/// very busy.
 final class SelfTest {
   /// The time limit that stops a test run that hangs.
   private static final int HANG_MILLIS = 120_000;
@@ -45,8 +48,8 @@ final class SelfTest {
 
   private static final int MAX_PROCESSES = 12;
 
-  /// A shell that can't start a process may retry for seconds, like bash. So the time limit ends
-  /// it.
+  /// The base time limit for the process limit test. It is needed because some shells, such as
+  /// bash, retry for seconds when they can't start a process.
   private static final int FORK_MILLIS = 1_000;
 
   /// The process limit test is given extra time for this many sandbox starts, so that its time
@@ -101,6 +104,8 @@ final class SelfTest {
     return SandboxReport.stoppedAt(List.of(bubblewrap("it is installed")), refused(why));
   }
 
+  /// Runs all tests, and returns the report.
+  ///
   /// @param lacking the missing properties that keep this machine from using namespaces
   SandboxReport run(List<Property> lacking) {
     long startMillis = startMillis();
@@ -213,8 +218,8 @@ final class SelfTest {
     return TimeUnit.NANOSECONDS.toMillis(resources.clock().nanoTime() - begin);
   }
 
-  /// Tests a sandbox in which an earlier run has left files. If that fails, each run gets a sandbox
-  /// of its own.
+  /// Tests whether a sandbox can safely be reused after an earlier run has left files in it. If
+  /// not, each run gets a sandbox of its own.
   private Property reuse(BubblewrapStarter bubblewrap) {
     String title = IsolationProperty.REUSE.title();
     if (!bubblewrap.supports("--perms")) {
@@ -259,6 +264,9 @@ final class SelfTest {
     }
   }
 
+  /// Runs the probe script, which tries to reach the host's files, network and processes, and
+  /// returns the properties that it tested.
+  ///
   /// @param firstProcess the name that the first process inside must have
   private List<Property> lookAround(
       Function<SandboxRequest, RunningProgram> starter, String firstProcess) throws IOException {

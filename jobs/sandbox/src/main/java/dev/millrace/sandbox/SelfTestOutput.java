@@ -6,9 +6,9 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// Interprets the output of the self-test script `look.sh`, which runs inside a sandbox. Pure. A
-/// property holds if there was at least one attempt to break it and all attempts failed, so a run
-/// without attempts proves nothing.
+/// Interprets the output of the self-test script `look.sh`, which runs inside a sandbox and tries
+/// to break out of it. This class does no I/O. An isolation property holds if there was at least
+/// one attempt to break it and all attempts failed, so a run without attempts proves nothing.
 record SelfTestOutput(List<String> lines) {
   private static final String VARIABLE = "variable ";
   private static final String END = "end";
@@ -24,6 +24,8 @@ record SelfTestOutput(List<String> lines) {
     return new SelfTestOutput(output.lines().toList());
   }
 
+  /// Returns whether one isolation property held, with the evidence.
+  ///
   /// @param end how the script ended, which is included in the report if the script didn't get far
   ///   enough
   Property property(IsolationProperty trait, SandboxEnd end) {

@@ -8,7 +8,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// The folders of a machine that an administrator lets programs read, at their own paths.
+/// The host folders that an administrator has made readable to sandboxed programs. They appear in
+/// the sandbox at the same paths as on the host.
 public final class SharedFolders {
   public static final SharedFolders NONE = new SharedFolders(List.of(), List.of());
 
@@ -30,7 +31,10 @@ public final class SharedFolders {
   private final List<Path> folders;
   private final List<Path> secret;
 
-  /// @param secret the node's home, disks and HTTPS key, which no program may see
+  /// Creates the list of shared folders.
+  ///
+  /// @param secret the paths that no program may see: the node's data directory, its disks and its
+  ///   HTTPS key
   public SharedFolders(List<Path> folders, List<Path> secret) {
     this.folders = folders.stream().map(Path::normalize).toList();
     this.secret = List.copyOf(secret);
@@ -73,8 +77,8 @@ public final class SharedFolders {
     }
   }
 
-  /// A file or folder of the node that is inside the system's folders, which every program can
-  /// read.
+  /// Returns one of the node's secret paths if it lies inside a system folder such as `/usr`, which
+  /// every program can read.
   Optional<Path> exposedSecret() {
     return secret.stream()
         .filter(own -> {
@@ -112,7 +116,7 @@ public final class SharedFolders {
         }
       }
     } catch (IOException | InvalidPathException _) {
-      // Then there is no hint.
+      // The result is only used for a hint, so the error can be ignored.
     }
     return Optional.empty();
   }

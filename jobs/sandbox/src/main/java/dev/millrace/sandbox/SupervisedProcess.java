@@ -25,13 +25,14 @@ import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// One execution of a program. A dedicated thread watches it from the start, stops it when it
-/// exceeds a limit, and then makes sure that no process or cgroup is left.
+/// One execution of a user's program as operating system processes, usually in a sandbox. A
+/// dedicated thread watches it from the start, stops it when it exceeds a limit, and then makes
+/// sure that no process or cgroup is left.
 ///
 /// ```
 /// running ──▶ paused ──▶ running          pause, resume
 ///    └───────────┴─────▶ ended            by itself, by a signal, at a limit; the group is empty
-///                          └──▶ closed    files and streams are released
+///                            └──▶ closed    files and streams are released
 /// ```
 final class SupervisedProcess implements RunningProgram {
   private static final Logger LOG = LoggerFactory.getLogger(SupervisedProcess.class);
@@ -269,8 +270,8 @@ final class SupervisedProcess implements RunningProgram {
     Thread.ofVirtual().name("sandbox-grace").start(() -> killAfter(signalled));
   }
 
-  /// Kills the program after the grace period. The period is counted in pauses, so that it ends
-  /// regardless of clock changes.
+  /// Kills the program after the grace period that follows SIGTERM. The period is measured by
+  /// counting sleeps, so that it ends regardless of clock changes.
   private void killAfter(Termination signalled) {
     try {
       for (long left = Termination.GRACE.toNanos();
@@ -323,7 +324,7 @@ final class SupervisedProcess implements RunningProgram {
     return restartTime(parts.limits().timeMillis());
   }
 
-  /// Does what [#restartTime()] does, with another limit.
+  /// Restarts the time limit like [#restartTime()], but with a new limit of `millis`.
   synchronized boolean restartTime(long millis) {
     limitMillis = millis;
     usedNanos = 0;

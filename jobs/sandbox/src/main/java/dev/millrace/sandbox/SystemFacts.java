@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Reads the facts about this machine.
+/// Reads the real [MachineFacts] from `/proc`, the file system and the JVM.
 final class SystemFacts implements MachineFacts {
   private static final int NO_USER = -1;
   private static final List<Path> TOOL_FOLDERS =

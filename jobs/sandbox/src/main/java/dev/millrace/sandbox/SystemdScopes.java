@@ -16,7 +16,8 @@ import java.util.concurrent.locks.LockSupport;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Requests scopes from the system's manager or the user's own. Not thread-safe.
+/// Asks systemd to create a scope unit, which gives this process a cgroup that it may subdivide for
+/// sandboxes. The request goes to the system's service manager or to the user's. Not thread-safe.
 final class SystemdScopes implements Scopes {
   private static final Logger LOG = LoggerFactory.getLogger(SystemdScopes.class);
   private static final String RUNTIME_FOLDER = "XDG_RUNTIME_DIR";
@@ -79,7 +80,8 @@ final class SystemdScopes implements Scopes {
     return new Response.Refused("systemd promised the group " + unit + ", but did not create it");
   }
 
-  /// Starts a process that reads a pipe from this process, so it ends when this process ends.
+  /// Starts a placeholder process to put in the scope, and returns its id. It reads a pipe from
+  /// this process, so it exits when this process does.
   private long hold(Path shell) {
     Process holder = starter.start(List.of(shell.toString(), "-c", "read -r line"), Map.of(), ROOT);
     holders.push(holder);

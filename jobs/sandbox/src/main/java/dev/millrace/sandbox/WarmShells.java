@@ -14,10 +14,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A pool of prestarted shells that wait inside new cgroups for the next attempts. When a process
-/// joins a cgroup, the kernel synchronizes with all CPUs. That takes up to ten milliseconds, as
-/// long as the rest of a start, so the next attempt's shell is started while the current attempt
-/// runs. No shell is started before the first attempt. Thread-safe.
+/// A pool of prestarted shells that wait inside new cgroups, ready to start the next sandboxed
+/// programs. When a process joins a cgroup, the kernel synchronizes with all CPUs. That takes up to
+/// ten milliseconds, as long as the rest of a start, so the next program's shell is started while
+/// the current program runs. No shell is started before the first program. Thread-safe.
 final class WarmShells implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(WarmShells.class);
   private static final Path ROOT = Path.of("/");
@@ -43,9 +43,9 @@ final class WarmShells implements AutoCloseable {
     this.most = most;
   }
 
-  /// A shell that waits for its orders, or will wait in a moment. Used once.
+  /// A shell that waits to be told which command to execute (see [StartScript]). It is used once.
   ///
-  /// @param cleanup ends the shell, and releases everything that belongs to it
+  /// @param cleanup stops the shell, and releases everything that belongs to it
   record Shell(Process process, Cgroup cgroup, StartScript.Files files, CleanupSteps cleanup) {
     /// Makes the shell execute `command` with the limits of `request`.
     void go(SandboxRequest request, byte[] options, List<Path> inputs, List<String> command)

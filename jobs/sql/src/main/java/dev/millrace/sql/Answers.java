@@ -13,9 +13,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// The user's `--answer` options, which settle questions about how to read ambiguous files. Each
-/// has the form `NAME=VALUE`, or `FILE:NAME=VALUE` to apply only to files whose names match a
-/// pattern. If several apply, the last one wins.
+/// The user's `--answer` options for a SQL query. If a file can be read in more than one way, the
+/// query stops with a question, and the user reruns it with an answer such as `decimal=comma`. Each
+/// answer has the form `NAME=VALUE`, or `FILE:NAME=VALUE` to apply only to files whose names match
+/// a pattern. If several apply, the last one wins.
+///
+/// @param typed the answers as the user typed them
 public record Answers(List<String> typed) {
   private static final Pattern FORM =
       Pattern.compile("(?s)(?:(?<file>.+):)?(?<name>[a-z-]+)=(?<value>.+)");
@@ -57,7 +60,8 @@ public record Answers(List<String> typed) {
     typed.forEach(Answers::check);
   }
 
-  /// Returns the answer to a question that applies to the file with this label, if any.
+  /// Returns the answer to a question for the file whose name in the query is `label`, if there is
+  /// one.
   public Optional<String> to(Question question, String label) {
     return typed.reversed().stream()
         .map(FORM::matcher)

@@ -30,7 +30,7 @@ final class HiddenFilename {
                   + " offset fetch qualify window union except intersect select pivot unpivot tablesample returning")
               .split(" "));
 
-  /// One SELECT, or other text between brackets.
+  /// The scanner's state for one SELECT, or for other text between brackets.
   private static final class Block {
     final List<Integer> stars = new ArrayList<>();
     final List<String> aliases = new ArrayList<>();

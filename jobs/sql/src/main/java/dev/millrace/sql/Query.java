@@ -32,8 +32,8 @@ public record Query(
   /// program.
   public static final String SPREADSHEET = "spreadsheet";
 
-  /// The default limits of a query. They are those of a shell command, with scratch space on disk
-  /// for sorts, joins and large results.
+  /// The default limits of a query. They are the same as for a shell command, plus scratch space on
+  /// disk for sorts, joins and large results.
   public static final TaskLimits USUAL_LIMITS =
       new TaskLimits(
           TaskLimits.USUAL.memoryBytes(),

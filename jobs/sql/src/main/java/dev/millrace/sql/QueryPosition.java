@@ -37,7 +37,8 @@ public record QueryPosition(int line, int column) {
             best - sql.lastIndexOf('\n', best)));
   }
 
-  /// How many characters two texts share from these positions on, in one direction.
+  /// Returns how many characters two texts have in common, starting at `i` and `j` and moving in
+  /// the direction of `step`.
   private static int common(String one, int i, String other, int j, int step) {
     int count = 0;
     while (one.regionMatches(i + count * step, other, j + count * step, 1)) {

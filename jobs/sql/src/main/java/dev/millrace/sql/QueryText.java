@@ -147,8 +147,8 @@ public final class QueryText {
     return List.copyOf(rawParquet);
   }
 
-  /// Returns a query in which a local name is replaced wherever it refers to files. Ordinary
-  /// strings with the same text stay as they are.
+  /// Returns a query in which a local path is replaced wherever it refers to files. Ordinary string
+  /// literals with the same text are left unchanged.
   public static String withLocalName(String sql, String name, String replacement) {
     String probe = "probe-" + Integer.toHexString(sql.hashCode()) + "/";
     Map<Token, String> uses = new LinkedHashMap<>();
@@ -207,7 +207,8 @@ public final class QueryText {
     }
   }
 
-  /// Replaces `read_csv('mr://…')` by the name alone, so that DuckDB does not guess the dialect.
+  /// Replaces a `read_csv('mr://…')` call that has no options with the file name alone, so that
+  /// Millrace determines the CSV dialect instead of letting DuckDB guess it.
   private String withoutPlainReaders(String sql, List<Token> tokens) {
     var text = new StringBuilder();
     int copied = tokens.getFirst().start();

@@ -12,7 +12,7 @@ import java.util.stream.IntStream;
 /// @param rows the data rows, with NULL as an empty cell
 /// @param whole whether `rows` is the complete result
 public record ResultTable(List<Column> columns, List<List<String>> rows, boolean whole) {
-  /// Longer cells are shortened.
+  /// The maximum length of a cell. Longer cells are shortened.
   public static final int CELL_CHARS = 500;
 
   private static final int ROWS = 1000;

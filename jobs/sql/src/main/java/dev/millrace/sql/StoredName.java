@@ -8,15 +8,18 @@ import dev.millrace.model.KeySelection;
 import dev.millrace.model.TemporaryNames;
 import java.util.List;
 
-/// A file name, folder or pattern that a query refers to. A name without [#SCHEME] is a path on the
-/// client, which uploads the matching files. The server only compares such a name with the labels
-/// of the job's inputs.
+/// A file name, folder or pattern that a SQL query refers to. A name without [#SCHEME] is a path on
+/// the client, which uploads the matching files.
+///
+/// Each input of the query's job has a *label*, which is its full `mr://` name or its path on the
+/// client. The server only compares a local name with these labels.
 ///
 /// @param text the name as written in the query
 public record StoredName(String text, BucketName bucket, KeySelection keys) {
   public static final String SCHEME = "mr://";
 
-  /// Stands for all inputs of the job, which a rule or `millrace run` chooses.
+  /// The name `{}`, which stands for all inputs of the job, as chosen by a rule or by `millrace
+  /// run`.
   public static final String INPUTS = InputQuery.INPUTS;
 
   /// The prefix of the [#path] of an input whose label is not an `mr://` name. No bucket can have
@@ -74,14 +77,15 @@ public record StoredName(String text, BucketName bucket, KeySelection keys) {
     return local() ? "" : SCHEME + bucket + "/";
   }
 
-  /// Whether this folder or pattern matches the input through a temporary file name beneath it.
+  /// Whether this is a folder or pattern, and the input's path below it contains a temporary file
+  /// name (see `TemporaryNames`).
   public boolean findsTemporary(String label) {
     return !keys.single()
         && TemporaryNames.occurIn(keys.path(label.substring(labelHead().length())));
   }
 
-  /// Whether this is a folder or pattern that matches the input without explicitly naming it as an
-  /// analysis result.
+  /// Whether this is a folder or pattern that matches the input without explicitly asking for
+  /// analysis results (see `AnalysisResults.isNamed`).
   public boolean findsUnnamed(String label) {
     return !keys.single() && !AnalysisResults.isNamed(keys.path(keys.name()), label);
   }

@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
 /// A token of DuckDB's SQL.
 ///
 /// @param value a word in lower case, a quoted text without its quotes, or one other character
-/// @param end the position after it
+/// @param end the offset just after the token
 record Token(Kind kind, String value, int start, int end) {
   enum Kind {
     WORD,
@@ -59,9 +59,10 @@ record Token(Kind kind, String value, int start, int end) {
     return tokens;
   }
 
-  /// Replaces tokens of a text.
+  /// Replaces tokens in a query's text.
   ///
-  /// @param replacements in the order of the text
+  /// @param replacements the new text for each token, which must iterate in the order in which the
+  ///   tokens appear
   static String replace(String sql, Map<Token, String> replacements) {
     var text = new StringBuilder(sql);
     List.copyOf(replacements.entrySet())

@@ -17,8 +17,9 @@ import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.Set;
 
-/// Tracks a worker's attempts: those in progress, and finished ones whose results it still keeps.
-/// Thread-safe.
+/// Tracks a worker's *attempts* (executions of tasks): those in progress, and finished ones whose
+/// results it still keeps. A result is kept until the balancer (job scheduler) releases it, so that
+/// a new balancer can adopt it after a takeover. Thread-safe.
 final class Attempts {
   /// The memory limit for kept results. Beyond it the oldest are dropped, which only means that a
   /// new balancer would rerun their tasks.
@@ -108,7 +109,8 @@ final class Attempts {
     return List.copyOf(inFlight.values());
   }
 
-  /// The kept results, and the attempts under way that were not cancelled.
+  /// Returns the finished attempts whose results are kept, and the running attempts that haven't
+  /// been cancelled.
   synchronized List<HeldAttempt> held() {
     List<HeldAttempt> held = new ArrayList<>(kept.values());
     for (LocalAttempt attempt : inFlight.values()) {

@@ -167,7 +167,7 @@ final class FilesOutput extends TaskOutput {
       takeFirst();
     }
     Part part = new Part(Manifest.concatenation(manifests), FileTable.write(ended));
-    manifests.clear(); // they belong to the result now
+    manifests.clear(); // The chunks now belong to the result.
     return part;
   }
 

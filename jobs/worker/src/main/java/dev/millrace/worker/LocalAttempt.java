@@ -41,15 +41,17 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// One attempt of one task on this worker. A command first waits for its memory and cores. The
-/// attempt then waits at the gate for a slot, computes, and yields the slot whenever it is another
-/// attempt's turn. After computing, it waits for its output to become durable without holding a
-/// slot. Short `--each` tasks are grouped by [TaskPacks].
+/// One attempt of one task on this worker. A shell command first waits for its memory and cores.
+/// The attempt then waits at the `SliceGate` for a slot, computes, and yields the slot whenever it
+/// is another attempt's turn. Its `SlotHandle` is its handle for that time slicing. After
+/// computing, it waits for its output to become durable without holding a slot. Short `--each`
+/// tasks are grouped by [TaskPacks] into *packs*, which share one thread and one reservation of
+/// memory and cores.
 ///
 /// Cancellation sets a flag that reads, writes and [TaskContext#check] test. The thread is not
 /// interrupted. If the thread never returns from a plug-in, the attempt ends without it.
 final class LocalAttempt implements Runnable {
-  /// The largest state of a result. It is stored in a row of the catalog.
+  /// The maximum size of the state that a task returns, which is stored in a row of the catalog.
   static final long STATE_BYTES = TaskResult.STATE_BYTES;
 
   private static final Logger LOG = LoggerFactory.getLogger(LocalAttempt.class);
@@ -78,7 +80,8 @@ final class LocalAttempt implements Runnable {
   private final BiConsumer<TaskOrder, TaskReport> reports;
   private final LogTail log = new LogTail();
 
-  /// Only a step's standard output is logged. For other programs, it is the result.
+  /// The log of standard output. It is used only for workflow steps, because for other programs
+  /// standard output is the result.
   private final LogTail stdoutLog = new LogTail();
 
   private final Parts parts;
@@ -116,9 +119,10 @@ final class LocalAttempt implements Runnable {
     return order;
   }
 
-  /// Describes this attempt, once it has started to compute.
+  /// Describes this attempt for the list of running tasks. Returns empty if it hasn't started to
+  /// compute.
   ///
-  /// @param computesHere false if it only relays the task to another machine
+  /// @param computesHere false if this worker only relays the task to another machine
   Optional<RunningTask> running(LogRequest logs, boolean computesHere) {
     meter.tick();
     if (!meter.hasStarted()) {
@@ -155,6 +159,7 @@ final class LocalAttempt implements Runnable {
     handle.outside(action);
   }
 
+  /// Yields the slot if it is another task's turn, and throws if the attempt was cancelled.
   void check() {
     handle.yieldIfDue();
     meter.sampleIfDue();
@@ -257,7 +262,7 @@ final class LocalAttempt implements Runnable {
     T run() throws IOException;
   }
 
-  /// Runs a step. If it fails, this reports the failure and returns nothing.
+  /// Runs one phase of the attempt. If it throws, this reports the failure and returns empty.
   private <T> Optional<T> attempt(Step<T> step) {
     MillraceException why;
     try {
@@ -303,8 +308,9 @@ final class LocalAttempt implements Runnable {
     }
   }
 
-  /// A suspended command keeps its memory, so the reservation outlasts its turns in the slots. If
-  /// the task fails, the reservation is released before the failure is reported.
+  /// Computes the task, after reserving memory and cores if it starts processes. A suspended
+  /// command keeps its memory, so the reservation is held even while the task has no slot. If the
+  /// task fails, the reservation is released before the failure is reported.
   private Computed computeWithReservation(TaskPacks.Pack pack) throws IOException {
     if (!order.job().program().startsProcesses()) {
       return computeInSlot();

@@ -37,8 +37,8 @@ import java.util.function.Supplier;
 /// [SliceGate] lets only as many compute at once as there are slots. While one task's output
 /// becomes durable, the next task is already computing in its slot.
 public final class LocalWorker implements Worker {
-  /// How many tasks per slot may have started computing without having finished. Each holds memory
-  /// for its input and output.
+  /// How many tasks per slot the worker accepts at once (its "places"). They share the slots by
+  /// time slicing, and each holds memory for its input and output.
   static final int PLACES_PER_SLOT = 3;
 
   /// How many additional tasks per slot may be waiting for disks after computing. Each holds memory
@@ -103,8 +103,8 @@ public final class LocalWorker implements Worker {
     scratchBytes = freeBytes;
   }
 
-  /// Makes this worker a proxy for another machine, which computes the tasks and makes the given
-  /// offer.
+  /// Makes this worker a proxy for another machine, which computes the tasks. The given offer,
+  /// which describes that machine's capacity, is advertised to the balancer.
   public void advertise(WorkerOffer offer) {
     fixedOffer = Optional.of(offer);
   }
@@ -135,7 +135,7 @@ public final class LocalWorker implements Worker {
     return programs.instructions().find(name).info();
   }
 
-  /// How many tasks wait for a slot now.
+  /// Returns the number of tasks that are waiting for a slot.
   int waiting() {
     return parts.gate().waiting();
   }

@@ -16,7 +16,8 @@ final class LogTail {
 
   private static final int MAX_INPUTS = 256;
 
-  /// The positions at which the output for the latest inputs begins.
+  /// Maps log positions to the name of the input file that the task was processing from that
+  /// position on. Only the most recent inputs are kept.
   @GuardedBy("this")
   private final NavigableMap<Long, String> inputs = new TreeMap<>();
 
@@ -29,7 +30,7 @@ final class LogTail {
   @GuardedBy("this")
   private long written;
 
-  /// Attributes further output to this input.
+  /// Records that further log output belongs to the input file `name`.
   synchronized void input(String name) {
     input = name;
   }
@@ -63,7 +64,7 @@ final class LogTail {
     }
   }
 
-  /// How many bytes were logged in all.
+  /// Returns the total number of bytes logged, including those that are no longer retained.
   synchronized long written() {
     return written;
   }

@@ -10,15 +10,16 @@ import dev.millrace.model.task.TaskOrder;
 import dev.millrace.worker.data.TaskData;
 import org.jspecify.annotations.Nullable;
 
-/// A task's output when it is one piece of a single-object result, or input for the next stage.
-/// Nothing is stored for an empty piece.
+/// A task's output when it is one part of a result that is a single file, or is input for the job's
+/// next stage. Nothing is stored if the task writes nothing.
 final class PieceOutput extends TaskOutput {
   private final TaskData data;
   private final TaskOrder order;
   private final boolean writes;
   private @Nullable ContentWriter writer;
 
-  /// @param writes whether the program may write output, which an aggregating program may not
+  /// @param writes whether the program may write output. An aggregating program, such as `count`,
+  ///   may not, because its tasks return only a state
   PieceOutput(TaskData data, TaskOrder order, boolean writes, LocalAttempt attempt) {
     super(order, attempt);
     this.data = data;

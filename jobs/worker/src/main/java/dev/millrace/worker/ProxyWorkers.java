@@ -24,9 +24,9 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
-/// Creates an in-process proxy worker for each ZeroMQ program and each volunteer, and offers it to
-/// the balancer. Keys, reading, encryption and results are therefore handled as for any other
-/// worker.
+/// Creates an in-process proxy worker for each external program that connects over ZeroMQ and for
+/// each volunteer PC, and registers it with the balancer. The proxy forwards only the computation,
+/// so keys, reading, encryption and results are handled as for any other worker.
 ///
 /// @param own the programs that this node can run itself
 /// @param offering offers a worker to the balancer until the returned registration is closed
@@ -50,13 +50,17 @@ public record ProxyWorkers(
     return Registration.of(worker::close, offering.apply(worker));
   }
 
-  /// How many tasks a volunteer computes at once, and how many it holds.
+  /// A volunteer's capacity.
+  ///
+  /// @param slots how many tasks it computes at once
+  /// @param places how many tasks it accepts at once
   public record Size(int slots, int places) {}
 
   /// Runs the tasks of a volunteer, until the registration is closed.
   ///
-  /// @param instructions proxies that forward their pieces to the volunteer
-  /// @param guard wraps the data source, so that it sees every order first
+  /// @param instructions proxies that forward each task's input to the volunteer
+  /// @param guard wraps the data source, so that it can inspect each task's order before any data
+  ///   is read
   public Registration hostVolunteer(
       NodeId id,
       VolunteerId volunteer,

@@ -6,8 +6,9 @@ import dev.millrace.content.ContentWriter;
 import dev.millrace.model.task.TaskOrder;
 import dev.millrace.wire.task.ReductionResult;
 
-/// The output of a reduction, which is the job's whole result. It is stored like any other file:
-/// with its MD5, and inline if it is small.
+/// The output of a reduction, the final task that merges the other tasks' partial results into the
+/// job's whole result. It is stored like any other file: with its MD5, and inline in the catalog if
+/// it is small.
 final class ReducedOutput extends TaskOutput {
   private final ContentWriter writer;
   private final LocalAttempt attempt;

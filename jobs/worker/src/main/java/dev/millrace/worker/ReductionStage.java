@@ -13,7 +13,8 @@ import java.io.OutputStream;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The last stage of an aggregating job: one task writes the result from the states of all pieces.
+/// The last stage of an aggregating job such as `count`. A single task writes the result from the
+/// partial results (states) that the first stage's tasks returned.
 record ReductionStage(Combine.Reduction reduction, ReductionInput job) implements Stage {
   private static final int BUFFER_BYTES = (int) (64 * ByteUnits.KIB);
 

@@ -10,8 +10,9 @@ import java.security.MessageDigest;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// The digest used to compare two computations of the same piece. It covers the output, the names
-/// and boundaries of its files, the state and the counters. Not thread-safe.
+/// Computes the digest of a task's result, which is used to verify a volunteer's work by comparing
+/// it with a second computation of the same task. It covers the output, the names and boundaries of
+/// its files, the state and the counters. Not thread-safe.
 final class ResultDigest {
   private final MessageDigest output = Digests.sha256();
 

@@ -22,8 +22,8 @@ final class SpareSlots {
     this.permits = new Semaphore(slots - 1);
   }
 
-  /// If a slot is free, repeats `step` in it until that returns false or a task waits for a slot.
-  /// The time is charged to the job.
+  /// If a slot is free, calls `step` repeatedly on another thread in that slot, until it returns
+  /// false or another task needs the slot. The time is charged to the job.
   void offer(JobId job, Priority priority, BooleanSupplier step) {
     if (gate.running() >= slots || !permits.tryAcquire()) {
       return;
@@ -38,7 +38,8 @@ final class SpareSlots {
 
   private void offerToIdleSlot(SlotHandle handle, BooleanSupplier step) {
     try {
-      // An abandoned pipeline takes a slot if one is free, but never waits for one.
+      // Abandoning the slot handle first makes it take a slot if one is free, but never wait for
+      // one.
       handle.abandon();
       handle.enter();
       boolean wanted = handle.slot() > 0;

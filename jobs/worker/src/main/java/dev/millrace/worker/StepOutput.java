@@ -15,7 +15,8 @@ import dev.millrace.worker.step.StepWriter;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// The output of a step: its streams and changed files, which a [StepReport] describes.
+/// The output of a task that runs a workflow step: the command's standard streams and the files
+/// that it changed, which a [StepReport] describes.
 final class StepOutput extends TaskOutput {
   private final StepCall call;
   private final TaskData data;
@@ -44,7 +45,7 @@ final class StepOutput extends TaskOutput {
     throw new IllegalStateException("bug: a step began a file in its task's output");
   }
 
-  /// Nothing is left to wait for once [#run] has returned.
+  /// Always true, because nothing is left to wait for once [#run] has returned.
   @Override
   boolean wroteNothing() {
     return true;

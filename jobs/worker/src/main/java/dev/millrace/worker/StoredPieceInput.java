@@ -21,8 +21,8 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// Reads one piece of a job's stored inputs. Each input is opened on first read, and only the most
-/// recent one is kept open.
+/// Reads one task's piece of a job's stored inputs. The piece has a segment for each input file
+/// that it covers. Each file is opened on first read, and only the most recent one is kept open.
 final class StoredPieceInput implements PieceInput {
   /// A read that takes longer than this waited for a disk or a network.
   private static final long SLOW_NANOS = 5_000_000;
@@ -37,7 +37,8 @@ final class StoredPieceInput implements PieceInput {
   private long pieceBytes;
   private long read;
 
-  /// How much each byte read counts towards the piece's progress.
+  /// How much each byte read counts toward the task's progress. It is below 1 if the program has
+  /// announced that it will read more bytes than the piece has.
   private double share = 1;
 
   private boolean slow;
@@ -49,7 +50,8 @@ final class StoredPieceInput implements PieceInput {
     this.segments = List.of();
   }
 
-  /// @param split how the job's input was cut
+  /// Opens a task's piece, and moves its segments to line or record boundaries if `split` requires
+  /// that.
   static StoredPieceInput open(TaskOrder order, Split split, TaskData data, LocalAttempt attempt) {
     StoredPieceInput input = new StoredPieceInput(order.parts(), data, attempt);
     input.segments =
@@ -153,7 +155,7 @@ final class StoredPieceInput implements PieceInput {
       return length;
     }
     ContentReader current = reader(index(segment));
-    // Reads end at multiples of the step, so that they hold whole frames.
+    // Reads end at multiples of the reader's step size, so that they cover whole encrypted frames.
     int step = current.stepBytes(at);
     int n = (int) Math.min(length, step - at % step);
     if (slow) {
@@ -171,7 +173,8 @@ final class StoredPieceInput implements PieceInput {
     return index;
   }
 
-  /// Reads and records whether that was slow. If it was, the next read probably will be too.
+  /// Reads, and records whether that was slow. If it was, the next read probably will be too, so it
+  /// is done without holding a slot.
   private void readTimed(ContentReader from, long at, byte[] target, int offset, int length) {
     long begin = attempt.nanoTime();
     from.read(at, target, offset, length);

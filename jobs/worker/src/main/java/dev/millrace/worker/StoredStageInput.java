@@ -13,8 +13,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// Reads the previous stage's output from volumes. A reader holds no open resources, so one is
-/// cached for each part that has been read.
+/// Lets a task in a later stage of a job read the stored output of the previous stage, which has
+/// one part for each of that stage's tasks. A reader holds no open resources, so one is cached for
+/// each part that has been read.
 final class StoredStageInput implements StageInput {
   private final List<TaskResult> parts;
   private final TaskOrder order;

@@ -13,8 +13,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/// Measures the CPU time and memory of one attempt. The attempt's own thread takes the samples, at
-/// most once a second, so readers never touch a running program. Any thread may read the results.
+/// Measures the CPU time and memory of one task attempt. The attempt's own thread takes the
+/// samples, at most once a second, so readers never touch a running program. The CPU time comes
+/// from the attempt's `SlotHandle`, its handle in the time-slicing scheduler. Any thread may read
+/// the results.
 final class TaskMeter {
   private static final long SAMPLE_NANOS = TimeUnit.SECONDS.toNanos(1);
 

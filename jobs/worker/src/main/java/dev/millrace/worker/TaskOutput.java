@@ -23,7 +23,8 @@ abstract sealed class TaskOutput extends OutputStream
   private final LocalAttempt attempt;
   private long writtenBytes;
 
-  /// Only a piece of a job with volunteers has a digest.
+  /// The digest used to verify volunteers' results. It is present only in the first stage of a job
+  /// that uses volunteers.
   final Optional<ResultDigest> digest;
 
   TaskOutput(TaskOrder order, LocalAttempt attempt) {
@@ -96,7 +97,9 @@ abstract sealed class TaskOutput extends OutputStream
 
   /// A task's finished output.
   ///
-  /// @param state the state that the program returned, or the table of files
+  /// @param manifest the list of stored chunks that hold the output
+  /// @param state the partial result that the program returned, or the encoded list of its output
+  ///   files
   record Part(Manifest manifest, Bytes state) {}
 
   /// Finishes the output and waits until it is durable.

@@ -12,13 +12,13 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// Packs consecutive short tasks of one job, so that they share a thread and a reservation of
-/// memory and cores. Thread-safe. See decision 248.
+/// Runs consecutive short tasks of one job as a *pack*, which shares one thread and one reservation
+/// of memory and cores. Thread-safe. See decision 248.
 ///
-/// A task reports that it has left its slot, and a balancer in the same process responds by
+/// When a task reports that it has left its slot, a balancer in the same process responds by
 /// starting the next task before that report returns. If that task belongs to the same job and
 /// needs the same reservation, the reporting thread runs it. No task ever waits in a pack behind
-/// another one, and each remains an attempt of its own.
+/// another one, and each is still reported as a separate attempt.
 final class TaskPacks {
   /// A pack takes no further task once it has held its reservation for this long. This bounds the
   /// delay for other commands on the machine that wait for memory or cores.

@@ -14,7 +14,7 @@ final class TaskThreads {
   private final int most;
   private final ThreadPoolExecutor pool;
 
-  /// @param most how many run at once, not counting the lost ones
+  /// @param most the maximum number of threads, not counting lost ones
   TaskThreads(int most) {
     this.most = most;
     this.pool =
@@ -23,7 +23,7 @@ final class TaskThreads {
             most,
             IDLE_SECONDS,
             TimeUnit.SECONDS,
-            new LinkedBlockingQueue<>(), // bounded by the places
+            new LinkedBlockingQueue<>(), // bounded by the worker's task limit
             Thread.ofPlatform()
                 .daemon()
                 .inheritInheritableThreadLocals(false)

@@ -4,7 +4,8 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.ArrayDeque;
 import java.util.Deque;
 
-/// A pool of idle `TaskTools`, which hands out the most recently used first. Thread-safe.
+/// A pool of idle `TaskTools` (a buffer and other resources that tasks reuse), which hands out the
+/// most recently used first. Thread-safe.
 final class TaskToolsPool implements AutoCloseable {
   @GuardedBy("this")
   private int most;

@@ -18,8 +18,8 @@ import dev.millrace.worker.executable.ShippedFiles;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A worker's cached state for one job: the program's call and the current stage. Each is created
-/// by the first task that needs it. Thread-safe.
+/// A worker's cached state for one job: the program bound to its arguments (a `Call`), and the plan
+/// of the current stage. Each is created by the first task that needs it. Thread-safe.
 final class WorkerJob {
   private final JobProgram job;
   private final LocalPrograms programs;
@@ -51,6 +51,8 @@ final class WorkerJob {
     return job.equals(other);
   }
 
+  /// Returns the job's program bound to its arguments, creating it on first use.
+  ///
   /// @throws MillraceException UNAVAILABLE if this worker has a different version of the program,
   ///   and any error from [LocalPrograms#call]
   synchronized Call call(TaskData data) {
@@ -68,7 +70,8 @@ final class WorkerJob {
     return made;
   }
 
-  /// Fetches the shipped files to this machine, and holds them for one task.
+  /// Fetches the files that were sent with the job (`--ship`) to this machine, and keeps them there
+  /// until the returned hold is closed.
   ShippedFiles.Hold holdShipped(TaskData data) {
     return programs.holdShipped(job.program(), pinned(data), data);
   }
@@ -80,8 +83,8 @@ final class WorkerJob {
     return pinned;
   }
 
-  /// Returns the stage of a task after the first stage. A retried task rereads the previous stage's
-  /// results, because a lost result may have been replaced.
+  /// Returns the stage to which a task belongs, which must not be the first. A retried task rereads
+  /// the previous stage's results, because a lost result may have been replaced.
   synchronized LaterStage later(TaskOrder order, TaskData data) {
     int number = order.task().stage();
     LaterStage made = later;

@@ -24,9 +24,9 @@ import java.util.Optional;
 import java.util.function.Function;
 import javax.net.ssl.SSLContext;
 
-/// Gives a gateway access to its cluster's jobs. Calls go to the primary balancer, and are retried
-/// at its successor after a failover. The gateway reads job results directly from the storage
-/// nodes. Thread-safe.
+/// Gives a gateway access to its cluster's jobs. Calls go to the primary balancer (the active job
+/// scheduler), and are retried at its successor after a failover. The gateway reads job results
+/// directly from the storage nodes. Thread-safe.
 public final class BalancerClient implements AutoCloseable {
   /// How long to wait for the leader to say which balancer is the primary. This is long enough for
   /// several elections.

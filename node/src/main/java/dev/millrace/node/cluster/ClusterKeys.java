@@ -40,24 +40,29 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Keeps the master keys on a master or gateway (a *holder*) in sync with the leader's.
-/// Thread-safe.
+/// Keeps the master keys on a master or gateway (a key *holder*) in sync with the leader's. A
+/// holder's *key ring* is the set of master keys that it has. Thread-safe.
 ///
 /// A rotation has three steps:
 ///
-/// 1. Every holder that isn't lost receives the new key, but uses it only to decrypt.
+/// 1. Every holder that isn't lost receives the new key. The key is now *prepared*: holders use it
+///    only to decrypt.
+///
 /// 2. The catalog records the key. A key that isn't recorded was never used, and is replaced.
+///
 /// 3. Every holder starts encrypting with the key.
 ///
 /// A master that missed the rotation may become the leader. It then sees the record, and fetches
 /// the key from another holder before doing anything else. Keys are always fetched and never
 /// pushed, so a deposed leader can't replace one.
 public final class ClusterKeys {
-  /// Sends the fingerprint of the caller's key, and gets the leader's ring with its prepared key.
+  /// A holder sends the fingerprint of its current key to the leader, and gets the leader's key
+  /// ring, including any prepared key.
   private static final Procedure<KeyFingerprint, Bytes> FETCH =
       new Procedure<>(Service.KEYS, "fetch-keys", Registry.KEY, Codec.BYTES);
 
-  /// Sends the fingerprint of the recorded key, and gets a holder's ring without its prepared key.
+  /// The leader sends the fingerprint of the key recorded in the catalog to a holder, and gets that
+  /// holder's key ring, excluding any prepared key.
   private static final Procedure<KeyFingerprint, Bytes> SHARE =
       new Procedure<>(Service.BULK_ORDERS, "share-keys", Registry.KEY, Codec.BYTES);
 
@@ -95,7 +100,7 @@ public final class ClusterKeys {
     this.clock = clock;
   }
 
-  /// Gets the keys for a home that has none yet, and stores them in `file`.
+  /// Fetches the keys from the leader for a node that has none yet, and stores them in `file`.
   ///
   /// @throws MillraceException as [Peers#callLeader]
   public static MasterKeys fetch(Peers peers, Path file, SecureRandom random) {

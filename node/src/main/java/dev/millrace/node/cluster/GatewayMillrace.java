@@ -26,8 +26,9 @@ public final class GatewayMillrace implements Millrace {
   /// final attempt at an unresponsive master, the search takes 15 s.
   private static final Duration SEARCH = Duration.ofSeconds(9);
 
-  /// The time needed to find out that a master is unresponsive. A longer attempt was waiting for
-  /// something else, and isn't deducted from the search time.
+  /// The longest time needed to find out that a master is unresponsive. If the first attempt at the
+  /// known leader fails within this time, its duration is deducted from `SEARCH`. An attempt that
+  /// took longer was waiting for something else, so the search gets its full time.
   private static final Duration SILENT_ATTEMPT = Duration.ofSeconds(7);
 
   private final Files files;

@@ -40,7 +40,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/// Implements cluster administration on the leader, for the duration of one term. Thread-safe.
+/// Implements cluster administration on the leader, for the duration of one Raft term. Messages
+/// call a node *open* when it is connected to the leader. Thread-safe.
 public final class LeaderAdmin implements ClusterAdmin {
   private static final int MAX_TOKEN_USES = 1024;
   private static final Duration LONGEST_TOKEN_LIFETIME = Duration.ofDays(365);
@@ -244,7 +245,8 @@ public final class LeaderAdmin implements ClusterAdmin {
         }
       }
       for (NodeStatus node : nodes) {
-        // A node that isn't open may be restarting with a different version than it last reported.
+        // A node that isn't connected may be restarting with a different version than it last
+        // reported.
         if (node.member().liveness() != Liveness.OPEN) {
           throw refusal(
               node.member().id(),
@@ -257,7 +259,8 @@ public final class LeaderAdmin implements ClusterAdmin {
     return voters.format();
   }
 
-  /// Runs one change at a time. Two removals that are each safe may not be safe together.
+  /// Runs a membership change, or fails if another is in progress. Two removals that are each safe
+  /// may not be safe together.
   private void change(Runnable change) {
     term.confirm();
     if (!changing.compareAndSet(false, true)) {

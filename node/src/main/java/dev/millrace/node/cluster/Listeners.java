@@ -141,6 +141,9 @@ public record Listeners(String bind, String apiBind, Addresses addresses) {
               block * PORTS_PER_PROCESS + taken.size(), LAST_FREE_PORT - FIRST_FREE_PORT);
     }
 
+    /// Reserves the configured port, or the previous one if none is configured. If the port is 0,
+    /// any free port will do: the port saved at the previous start is tried first, and then the
+    /// ports from `candidate`.
     int take(String bind, String key, OptionalInt wanted, String lastText) {
       int last = Integer.parseInt(lastText);
       boolean any = wanted.orElse(last) == 0;

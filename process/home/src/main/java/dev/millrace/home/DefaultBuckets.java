@@ -21,10 +21,11 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/// Creates the unversioned buckets that are requested at startup. Existing buckets are never
-/// changed.
+/// Creates the unversioned buckets that environment variables request at startup, such as
+/// `MINIO_DEFAULT_BUCKETS`. Existing buckets are never changed.
 ///
-/// @param asAtMinio whether new buckets use the MinIO dialect
+/// @param asAtMinio whether the policies and ACLs of new buckets follow MinIO's rules instead of
+///   those of AWS
 /// @param say receives messages for the user who starts the node
 public record DefaultBuckets(Millrace store, S3Access s3, boolean asAtMinio, Consumer<String> say) {
   public void make(DefaultBucket bucket) {

@@ -12,7 +12,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// Creates a bucket for each subfolder of the data folder, to match MinIO's behavior. Thread-safe.
+/// When Millrace replaces a MinIO server, creates a bucket for each subfolder of the folder that
+/// was passed to `minio server`, as MinIO does. Thread-safe.
 public final class FolderBuckets {
   private final Path data;
   private final DefaultBuckets buckets;

@@ -22,8 +22,8 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/// Reads and writes a home's `gateways` file, which lists the addresses of a cluster's API, one per
-/// line.
+/// Reads and writes the `gateways` file in a home (a Millrace data directory). The file lists the
+/// addresses of a cluster's API, one per line, so that commands know where to connect.
 public final class GatewayList {
   public static final String NAME = "gateways";
 

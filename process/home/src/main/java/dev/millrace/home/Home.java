@@ -15,7 +15,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
-/// A node's own folder (`MILLRACE_HOME`), opened by one process at a time.
+/// A node's home, which is its data directory (`MILLRACE_HOME`). Only one process at a time can
+/// have it open.
 ///
 /// ```
 /// millrace.toml   configuration, optional
@@ -26,26 +27,24 @@ import java.util.function.BooleanSupplier;
 /// token           the API's bearer token, mode 0600
 /// keys/master     master keys, mode 0600
 /// cluster/        in a cluster: this node's identity, addresses and last map
-/// gateways        in a cluster: the addresses of the API, one in each line
+/// gateways        in a cluster: the addresses of the API, one per line
 /// machines        in a cluster: the name of each node's machine, for messages
-/// authority.pem   in a cluster: what commands verify other gateways against
+/// authority.pem   in a cluster: the CA certificate for verifying other gateways
 /// tls/            the self-signed certificate for HTTPS, and its key
 /// login           after `millrace login`: the server and the session's token, mode 0600
 /// known-servers   the fingerprints that `millrace login` has accepted
 /// catalog/        Raft log, snapshots, RocksDB
 /// disk/           the first disk: volumes
-/// plugins/        jars of instructions, optional
+/// plugins/        plug-in jars, optional
 /// plugin-jobs     what the next start must know about unfinished jobs
 /// sandbox-level   the best sandbox level that the node has had
 /// programs/       copies of files that were shipped with programs, while in use
 /// sandbox/        while sandboxed programs run
-/// kept-images/    unpacked container images, while the node is stopped
-/// network-access  present while network access is switched on in the console
 /// fuse-refused    why the last FUSE mount failed, for `health`
 /// local/          the homes of `millrace local`
-/// monitor/        the lock, the log and the further gateways of `millrace monitor`
+/// monitor/        the lock, the log and the extra gateways of `millrace monitor`
 /// logs/           millrace.log and older ones
-/// tidied          see HomeTime
+/// tidied          the time of the last daily cleanup, and clock state (see HomeTime)
 /// ```
 public final class Home implements AutoCloseable {
   /// The format of a home that is not a part of a cluster.
@@ -55,9 +54,9 @@ public final class Home implements AutoCloseable {
   /// later formats.
   private static final int IN_CLUSTER = 2;
 
-  /// From this number on, a home's format equals its catalog's feature format, and a third line in
-  /// the `home` file marks a cluster member. A release can therefore reject a newer home before
-  /// opening anything in it.
+  /// From this number on, a home's format number equals the data format version of its catalog, and
+  /// a third line in the `home` file marks a cluster member. A release can therefore reject a newer
+  /// home before opening anything in it.
   private static final int FIRST_FEATURE_FORMAT = 8;
 
   private static final String CLUSTER_LINE = "cluster\n";
@@ -211,17 +210,17 @@ public final class Home implements AutoCloseable {
     return format;
   }
 
-  /// Records the catalog's feature format in the home, so that older releases reject it. If the
-  /// disk is full, this is left to a later call, because deleting files must still work.
+  /// Records the catalog's data format version in the home, so that older releases reject the home.
+  /// If the disk is full, this is left to a later call, because deleting files must still work.
   public synchronized void raiseFormat(int featureFormat) {
     if (featureFormat >= FIRST_FEATURE_FORMAT && featureFormat > format) {
       Failures.tolerating(ErrorCode.DISK_FULL, () -> write(featureFormat, inCluster));
     }
   }
 
-  /// Rejects standalone use of a cluster member's home, which would delete its record of voters and
-  /// the chunks that other nodes have written. Also rejects creating a store in a home with an
-  /// unfinished join, because the home could then no longer join.
+  /// Rejects standalone use of a cluster member's home, which would delete its record of the
+  /// cluster's masters and the chunks that other nodes have written. Also rejects creating a store
+  /// in a home with an unfinished join, because the home could then no longer join.
   ///
   /// @throws MillraceException HOME_VERSION
   public void requireAlone() {

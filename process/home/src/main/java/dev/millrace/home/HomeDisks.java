@@ -11,10 +11,10 @@ import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// Tracks the folders that hold a home's volumes: the home's own disk, the configured disks, and
-/// disks added at run time. The `disks` file lists every folder that has been used, except the
-/// home's own, one path per line. The `disks.removed` file lists removed disks, so that the
-/// settings don't bring them back as new ones.
+/// Tracks the folders in which a node stores file data: the disk inside its home (data directory),
+/// the configured disks, and disks added at run time. The `disks` file lists every folder that has
+/// been used, except the home's own, one path per line. The `disks.removed` file lists removed
+/// disks, so that the settings don't bring them back as new ones.
 public final class HomeDisks {
   private static final String KNOWN = "disks";
   private static final String REMOVED = "disks.removed";
@@ -50,7 +50,9 @@ public final class HomeDisks {
     return read(home, KNOWN);
   }
 
-  /// @param change returns whether it has changed the folders
+  /// Updates the list of folders in the file `name`.
+  ///
+  /// @param change modifies the set, and returns whether it has changed it
   private static void change(Home home, String name, Predicate<Set<Path>> change) {
     Set<Path> folders = new LinkedHashSet<>(read(home, name));
     if (change.test(folders)) {

@@ -14,7 +14,8 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 
-/// Writes a home's small private files, which have mode 0600 and are replaced atomically.
+/// Writes the small private files in a node's home (data directory). They have mode 0600 and are
+/// replaced atomically.
 public final class HomeFiles {
   private HomeFiles() {}
 

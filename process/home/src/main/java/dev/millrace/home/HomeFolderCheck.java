@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Checks a folder before it becomes a home.
+/// Checks that a folder is suitable before it becomes a node's home (data directory).
 public final class HomeFolderCheck {
   /// Matches the names of a [Home]'s own entries, including the suffixes of temporary and replaced
   /// entries. The client's `outputs` and `watch` are left out: users' own folders often have those
@@ -26,7 +26,8 @@ public final class HomeFolderCheck {
               + "|monitor|logs|tidied|cache|damaged|scrubbed|resumed|start|backup\\.scratch)"
               + "(\\.(new|removed|restoring|collected|copy|checkpoint|replaced-.*))?");
 
-  /// Entries that a node would replace or empty, and that users never create for it in advance.
+  /// The names that a new node would overwrite or empty. Users never create these for a node in
+  /// advance, so an existing entry with such a name must belong to something else.
   private static final List<String> OVERWRITTEN =
       List.of("node", "socket", "tidied", "sandbox", "programs", "cache");
 

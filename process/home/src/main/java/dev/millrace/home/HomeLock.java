@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
-/// The lock on a home, which only one process can have.
+/// The lock that lets only one process at a time open a home (a node's data directory).
 final class HomeLock implements AutoCloseable {
   private final Path file;
   private final ProcessLock lock;

@@ -15,8 +15,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// The clock that decides when data in a home expires. It returns the earlier of the node's clock
-/// and the [JumpProtectedTime], and saves its state so that a restart can't hide a clock jump.
+/// The clock that decides when data in a home (a node's data directory) expires. It returns the
+/// earlier of the node's clock and the [JumpProtectedTime], which accepts a jump of the system
+/// clock only after a delay. It saves its state so that a restart can't hide a clock jump.
 ///
 /// For example, a machine is shut down on 1 March and boots with its clock at 8 March. Either a
 /// week has passed or the clock is wrong, so this clock resumes from 1 March. After running for a
@@ -31,8 +32,10 @@ import org.jspecify.annotations.Nullable;
 /// seen CLOCK JUMP LASTED ORIGIN UPTIME
 /// ```
 ///
-/// The last line was added in format 11. The first releases wrote an empty file, whose modification
-/// time is the time of the last daily cleanup. Thread-safe.
+/// `ahead` is the settled time plus a pending forward jump, or 0. The `seen` line, added in data
+/// format 11, holds the other fields of [JumpProtectedTime] and an uptime reading. The first
+/// releases wrote an empty file, whose modification time is the time of the last daily cleanup.
+/// Thread-safe.
 public final class HomeTime implements Clock {
   private static final long DAY_MILLIS = TimeUnit.DAYS.toMillis(1);
 
@@ -86,13 +89,13 @@ public final class HomeTime implements Clock {
     return clock.nanoTime();
   }
 
-  /// Whether the last daily round was at least a day ago. In a home without an earlier round, the
-  /// first round is due a day after the first call of this method.
+  /// Whether the last daily cleanup was at least a day ago. In a home that has never had one, the
+  /// first cleanup is due a day after the first call of this method.
   public boolean dailyIsDue() {
     return currentMillis() - observe().dailyMillis() >= DAY_MILLIS;
   }
 
-  /// Delays the next daily round by a day.
+  /// Records that the daily cleanup has run, so that the next one is due in a day.
   public void noteDaily() {
     synchronized (this) {
       State now = observe();

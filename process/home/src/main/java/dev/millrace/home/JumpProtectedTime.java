@@ -32,8 +32,8 @@ record JumpProtectedTime(long settledMillis, long clockMillis, long jumpMillis, 
 
   private static final long DAY_MILLIS = TimeUnit.DAYS.toMillis(1);
 
-  /// Returns the state in which the clock's offset from the settled time has just been observed for
-  /// the first time.
+  /// Returns the state for a first observation of the clock, in which any offset from the settled
+  /// time is a new jump.
   static JumpProtectedTime of(long settledMillis, long clockMillis) {
     return Math.abs(clockMillis - settledMillis) <= JITTER_MILLIS
         ? new JumpProtectedTime(clockMillis, clockMillis, 0, 0)

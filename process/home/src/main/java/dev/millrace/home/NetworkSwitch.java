@@ -16,8 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// The switch that opens a standalone node to other computers without a restart. While it is on,
-/// the home has a file `network-access`, which holds the address that links use. The switch has no
-/// effect if `api.host` is set. Thread-safe. See decision 263.
+/// the node's data directory has a file `network-access`, which holds the address that share links
+/// use. The switch has no effect if `api.host` is set. Thread-safe. See decision 263.
 public final class NetworkSwitch {
   private static final Logger LOG = LoggerFactory.getLogger(NetworkSwitch.class);
 

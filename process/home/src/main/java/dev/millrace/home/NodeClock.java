@@ -7,15 +7,16 @@ import dev.millrace.cluster.member.ClockVote;
 import java.time.Duration;
 import java.util.Optional;
 
-/// The clock that all parts of a node share. It shows the machine's time unless other cluster
-/// members outvote it. After a jump that neither a majority nor [HomeTime] has confirmed, it also
-/// gives the range in which the true time lies. No call waits for a disk or the network.
-/// Thread-safe. See decision 191.
+/// The clock that all parts of a node share. It shows the machine's time unless the clocks of other
+/// cluster members outvote it. After a jump that neither a majority of those clocks nor [HomeTime]
+/// has confirmed, it also gives the range in which the true time lies. No call waits for a disk or
+/// the network. Thread-safe. See decision 191.
 ///
 /// For example, the machine's clock jumps from 10:00 to 12:00. On a standalone node,
-/// [#currentMillis] and [#latestMillis] return 12:00, but [#earliestMillis] returns 10:00, so a
-/// lock that lasts until 11:00 still holds. If the node is one of three voters and the other two
-/// still show 10:00, it is outvoted, and all three methods return 10:00.
+/// [#currentMillis] and [#latestMillis] return 12:00, but [#earliestMillis] returns 10:00, so an
+/// object lock that lasts until 11:00 still holds. If the node is one of three whose clocks are
+/// compared, and the other two still show 10:00, it is outvoted, and all three methods return
+/// 10:00.
 public final class NodeClock implements Clock {
   private final Clock machine;
   private final HomeTime homeTime;

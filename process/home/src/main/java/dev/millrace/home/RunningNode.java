@@ -13,8 +13,8 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/// The process ID and addresses of the node that is running on a home, as stored in the home's
-/// `node` file.
+/// The process ID and addresses of a running node, as stored in the `node` file in its home (data
+/// directory). Commands read this file to find the node.
 ///
 /// @param pid the node's process ID
 /// @param address the API's address, which uses `https` only if plain HTTP is off

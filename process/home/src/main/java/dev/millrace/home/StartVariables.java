@@ -19,8 +19,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/// The configuration that `millrace up` reads from Millrace's and MinIO's environment variables.
-/// See decision 170.
+/// The configuration that `millrace up` reads from Millrace's and MinIO's environment variables, so
+/// that Millrace can replace a MinIO container. See decision 170.
 ///
 /// @param inPlaceOfMinio the folder passed to `minio server`, if the container image was started
 ///   with that command
@@ -207,7 +207,8 @@ public record StartVariables(
 
   /// Converts MinIO's variables to settings. When Millrace stands in for MinIO, MinIO's defaults
   /// apply, and only the domains in `MINIO_DOMAIN` are used for virtual-hosted buckets. Otherwise
-  /// the two URL variables are ignored, because they may be meant for another program.
+  /// `MINIO_SERVER_URL` and `MINIO_BROWSER_REDIRECT_URL` are ignored, because they may be meant for
+  /// another program.
   private static Map<String, String> settings(Map<String, String> unread, boolean ofMinio) {
     Map<String, String> settings = new TreeMap<>();
     if (ofMinio) {

@@ -17,8 +17,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/// Starts a home's node in the background, so that it outlives the terminal. The node writes to
-/// `logs/output.log`, and its startup output is copied from there to the terminal.
+/// Starts a node in the background, so that it outlives the terminal. The node writes to
+/// `logs/output.log` in its data directory (home), and its startup output is copied from there to
+/// the terminal.
 public final class BackgroundNodeStarter {
   /// The beginning of the last line that a node prints when it has started.
   public static final String LAST_LINE = "Its log is ";
@@ -44,8 +45,9 @@ public final class BackgroundNodeStarter {
   int start(List<String> options, StopSignal stop) {
     List<String> command = new ArrayList<>(List.of("setsid"));
     command.addAll(Launcher.of(terminal.context(), Map.of()).command("up", home, options));
-    // Only an existing member may be left waiting. A node that is founding or joining a cluster can
-    // reach its masters, even if it is slow enough to print the waiting message.
+    // Only a node that is already a member may be left waiting for a quorum in the background. A
+    // node that is founding or joining a cluster can reach its masters, so if it prints the waiting
+    // message it is merely slow.
     boolean member = Files.exists(home.resolve("gateways"));
     output.bound();
     shownBytes = output.file().toFile().length();

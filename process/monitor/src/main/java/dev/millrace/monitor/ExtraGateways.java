@@ -25,10 +25,11 @@ import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Starts and stops additional gateways as [GatewayDemand] decides. Each is a node with only the
-/// gateway role, whose home is `gateway-N` in the monitor's folder. It joins the cluster when
-/// needed and is removed afterwards, so that the cluster doesn't report it as lost. Not
-/// thread-safe.
+/// Starts and stops additional gateways on a monitor's machine, as [GatewayDemand] decides. The
+/// monitor is the process that supervises the machine's nodes. Each extra gateway is a node with
+/// only the gateway role, whose data directory (home) is `gateway-N` in the monitor's folder. It
+/// joins the cluster when needed and is removed afterwards, so that the cluster doesn't report it
+/// as lost. Not thread-safe.
 final class ExtraGateways {
   private static final Duration TOKEN_LIFETIME = Duration.ofMinutes(10);
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);

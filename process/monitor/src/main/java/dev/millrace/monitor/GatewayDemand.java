@@ -6,7 +6,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Decides when to start an additional gateway on a machine, and when to stop one. Not thread-safe.
+/// Decides from the number of client sessions when a monitor (a machine's supervisor process)
+/// should start an additional gateway, and when it should stop one. Not thread-safe.
 final class GatewayDemand {
   /// Another gateway is added when the average number of sessions per gateway exceeds this.
   static final int SESSIONS = 64;

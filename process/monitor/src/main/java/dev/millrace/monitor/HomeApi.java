@@ -9,7 +9,8 @@ import java.nio.file.Path;
 import java.util.Collection;
 import java.util.Optional;
 
-/// The API of the gateway that runs on a home.
+/// Finds and connects to the API of the gateway that runs on a home, which is a node's data
+/// directory.
 final class HomeApi {
   private HomeApi() {}
 

@@ -14,7 +14,7 @@ import java.util.TreeMap;
 /// @param variables added to each process's environment
 /// @param settings passed to each process with `--set`
 record Launcher(String script, Map<String, String> variables, Map<String, String> settings) {
-  /// The settings of a node that shares its machine with others.
+  /// Settings that make a node choose free ports, so that several nodes can share a machine.
   static final Map<String, String> FREE_PORTS =
       Map.of(
           "api.port",
@@ -47,7 +47,7 @@ record Launcher(String script, Map<String, String> variables, Map<String, String
     return new Launcher(script, variables, all);
   }
 
-  /// Returns the command line that runs a Millrace command on a home.
+  /// Returns the command line that runs a Millrace command on a home (a node's data directory).
   List<String> command(String name, Path home, List<String> arguments) {
     List<String> words = new ArrayList<>(List.of(script, name, "--home", home.toString()));
     settings.forEach((key, value) -> words.addAll(List.of("--set", key + "=" + value)));

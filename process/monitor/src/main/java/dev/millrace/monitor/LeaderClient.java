@@ -11,9 +11,10 @@ import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Calls the leader using the certificate and cluster map stored in a node's home. This works while
-/// that node is down, and means that the monitor needs no identity of its own. After a failure, the
-/// next home is tried. Not thread-safe.
+/// Lets a monitor (a machine's supervisor process) call the cluster's leader, using the certificate
+/// and cluster map stored in the data directory (home) of one of its nodes. This works while that
+/// node is down, and means that the monitor needs no identity of its own. After a failure, the next
+/// home is tried. Not thread-safe.
 final class LeaderClient implements PeerMonitors.Leader, AutoCloseable {
   /// Long enough to try two unresponsive masters and still reach a third.
   private static final Duration TIMEOUT = Duration.ofSeconds(15);

@@ -33,8 +33,9 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /// Starts a cluster on this machine for `millrace local`. It starts the existing members, or founds
-/// a new cluster. The remaining nodes start at the same time and then join. Once all nodes are
-/// open, monitors adopt them. Not thread-safe.
+/// a new cluster. The remaining nodes start at the same time and then join. Once every node has an
+/// open session with the leader, monitors (supervisor processes) take over restarting them. Each
+/// node has its own data directory, called its home. Not thread-safe.
 final class LocalCluster {
   private static final Duration POLL = Duration.ofMillis(200);
 
@@ -164,7 +165,8 @@ final class LocalCluster {
         node -> started.computeIfAbsent(processes.machine(node.home()), processes::startMonitor));
     started.forEach((machine, process) ->
         await(cluster -> {
-          // A sibling may have started the monitor first.
+          // Another machine's monitor may have restarted this monitor already, so look it up by its
+          // lock.
           ProcessHandle monitor = processes.monitor(machine).orElse(process);
           if (!Processes.runs(monitor)) {
             throw ended(processes.monitorFolder(machine));

@@ -13,11 +13,12 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/// Manages the folders and processes of a cluster on one machine. Closing this object stops all the
-/// processes. Thread-safe.
+/// Manages the folders and processes of the single-machine cluster that `millrace local` runs. The
+/// nodes are divided among simulated machines. Each machine has a monitor, which restarts its nodes
+/// and the other monitors (its siblings). Closing this object stops all the processes. Thread-safe.
 ///
 /// ```
-/// local/1 … N       the homes of the nodes
+/// local/1 … N       the homes (data directories) of the nodes
 /// local/m1 … mM     the homes of the monitors, each with its script `start`
 /// local/restarts    a line for each restart of a monitor by a sibling
 /// ```
@@ -27,7 +28,8 @@ final class LocalProcesses implements AutoCloseable {
 
   private static final String JAVA_OPTIONS = "MILLRACE_JAVA_OPTS";
 
-  /// This timeout and `KILL_TIMEOUT` must add up to less than the time that a command has to exit.
+  /// This timeout and `KILL_TIMEOUT` must add up to less than the two seconds that a command has to
+  /// exit after a shutdown request.
   private static final Duration STOP_TIMEOUT = Duration.ofMillis(1100);
 
   private static final Duration KILL_TIMEOUT = Duration.ofMillis(300);

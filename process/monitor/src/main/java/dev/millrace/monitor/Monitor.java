@@ -21,9 +21,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Runs a monitor's loops. Separate threads watch its own nodes, its siblings (the monitors on
-/// other machines) and its additional gateways, so that nodes are restarted promptly even while the
-/// cluster isn't responding.
+/// The supervisor process of `millrace monitor`, which keeps one machine's nodes running. Each node
+/// is identified by its data directory (home). Separate threads watch the nodes, the siblings (the
+/// monitors on other machines) and the additional gateways, so that nodes are restarted promptly
+/// even while the cluster isn't responding.
 final class Monitor {
   /// The name of the command, and of its folder in the home.
   static final String NAME = "monitor";
@@ -41,6 +42,8 @@ final class Monitor {
   private final MonitorConfig config;
   private final Launcher launcher;
   private final Path folder;
+
+  /// The epoch of the restart lease under which a sibling started this monitor, or 0 if none did.
   private final long startedUnder;
   private final Clock clock;
   private final List<WatchedNode> nodes = new CopyOnWriteArrayList<>();

@@ -15,9 +15,10 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Exchanges process tables with the monitors of other machines (*siblings*), and restarts those
-/// that have stopped reporting. All communication goes through the leader, so no monitor is
-/// restarted while there is no leader. Not thread-safe. See decision 30.
+/// Connects a monitor, which supervises one machine's nodes, with the monitors of other machines
+/// (*siblings*). It exchanges process tables with them, and restarts those that have stopped
+/// reporting. All communication goes through the leader, so no monitor is restarted while there is
+/// no leader. Not thread-safe. See decision 30.
 final class PeerMonitors {
   /// The number of consecutive responses that a monitor needs from the leader before it restarts
   /// any sibling. After a full cluster restart or a period without a leader, the siblings need time

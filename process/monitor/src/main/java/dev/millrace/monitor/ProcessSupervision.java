@@ -26,7 +26,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/// Runs `millrace monitor` and `millrace local`, and starts and stops the processes of a home.
+/// Runs `millrace monitor` and `millrace local`, and starts and stops the processes that run on a
+/// home (a Millrace data directory).
 public final class ProcessSupervision implements Supervision {
   private static final Duration STOP_WAIT = Duration.ofSeconds(30);
 

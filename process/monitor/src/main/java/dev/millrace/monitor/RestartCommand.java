@@ -13,8 +13,9 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Restarts the monitor of another machine by running the shell command in
-/// `monitor.restart-command`.
+/// Restarts the monitor (supervisor process) of another machine, called a sibling, by running the
+/// shell command in `monitor.restart-command`. The caller holds a lease from the leader that gives
+/// it the exclusive right to do so.
 record RestartCommand(String command, ProcessOutputLog output) implements PeerMonitors.Restart {
   /// The environment variable with the restart lease's epoch, which the new monitor presents to the
   /// leader.

@@ -34,7 +34,7 @@ final class RestartPolicy {
     }
   }
 
-  /// Returns the pause before the next start.
+  /// Records that the process has exited, and returns the pause before the next start.
   Duration ended(long now) {
     if (ends++ == 0) {
       firstEndNanos = now;

@@ -12,8 +12,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Supervises the node process of one home. A node that is already running is adopted, so nodes
-/// keep running while their monitor is replaced. Thread-safe.
+/// Supervises one node process for a monitor, and restarts it when it exits. The node is identified
+/// by its data directory (home). A node that is already running is adopted, so nodes keep running
+/// while their monitor is replaced. Thread-safe.
 final class WatchedNode {
   private static final Logger LOG = LoggerFactory.getLogger(WatchedNode.class);
 

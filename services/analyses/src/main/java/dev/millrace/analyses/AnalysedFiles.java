@@ -25,18 +25,24 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
-/// Finds the input files of an analysis job under their current names. The job record lists all
-/// inputs, and is kept as long as the report or a copy of it exists. Thread-safe.
+/// Finds the input files of an analysis job (an analysis of a patient-monitor recording) under
+/// their current names, although they may have been moved since. The first input is the *main
+/// file*. The job record lists all inputs, and is kept as long as the analysis report or a copy of
+/// it exists. Thread-safe.
 public record AnalysedFiles(Catalog catalog) {
   private static final DateTimeFormatter STAMP =
       DateTimeFormatter.ofPattern("'.'uuuu-MM-dd'T'HHmmss.SSS'Z-'", Locale.ROOT)
           .withZone(ZoneOffset.UTC);
 
-  /// @param content the content tag, or empty if the version was deleted before format 9
+  /// One input of an analysis job.
+  ///
+  /// @param content identifies the analysed content; empty if the version was deleted before
+  ///   storage format 9
   record AnalysedFile(ObjectRef version, Optional<ContentTag> content) {}
 
-  /// Returns the suffix that a rule adds to the name of a per-version result: the timestamp in the
-  /// version id, plus four digits that order ids from the same millisecond.
+  /// Returns the suffix that an automation rule adds to a result's name when it keeps a separate
+  /// result for each file version. The suffix is the timestamp in the version id, plus four digits
+  /// that order ids from the same millisecond.
   public static String stamp(VersionId version) {
     return STAMP.format(Instant.ofEpochMilli(IdSource.millis(version.value())))
         + version.toString().substring(12, 16);

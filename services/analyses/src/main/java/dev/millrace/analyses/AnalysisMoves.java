@@ -32,7 +32,10 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/// Keeps analyses attached to their files when the files are moved. Thread-safe.
+/// Keeps analyses of recordings attached to their files when the files are moved. An analysis has a
+/// result folder, which is usually next to its main input file. This class moves that folder along
+/// with the file, updates the analysis records, and cancels running analyses that would write to
+/// the old name. Thread-safe.
 public final class AnalysisMoves implements MoveParticipant {
   private final FileAnalyses analyses;
   private final Guard rights;
@@ -143,7 +146,8 @@ public final class AnalysisMoves implements MoveParticipant {
         });
   }
 
-  /// Predicts no effects, because a rule moves a result only after its job has finished.
+  /// Predicts the effects of a later move that a rule makes as a consequence of this one. There are
+  /// none, because a rule moves a result only after its job has finished.
   @Override
   public List<Effect> predict(Move consequence) {
     return List.of();

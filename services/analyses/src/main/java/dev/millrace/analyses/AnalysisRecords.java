@@ -50,9 +50,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/// Starts, lists and deletes analyses. An analysis belongs to its result folder, and is visible to
-/// everyone who may read that folder. Its state isn't stored, but derived from its job and its
-/// report. Thread-safe.
+/// Starts, lists and deletes analyses of patient-monitor recordings. An analysis is a job that
+/// writes a report to a result folder. It is identified by that folder, and is visible to everyone
+/// who may read it. Its state isn't stored, but derived from its job and its report. Its `Review`
+/// tracks whether a person needs to look at the findings. Thread-safe.
 public final class AnalysisRecords {
   private static final int PAGE = 200;
 
@@ -118,9 +119,10 @@ public final class AnalysisRecords {
         recomputed ? Priority.LOW : Priority.NORMAL);
   }
 
-  /// Returns the findings that the current result has already reported. If its review is pending or
-  /// closed, or its message is still unsent, returns the findings that the review inherited
-  /// instead.
+  /// Returns the findings that users already know from the result that is about to be recomputed,
+  /// so that they aren't reported again. If that result's review is pending or closed, or its
+  /// notification hasn't been sent yet, returns the findings that the review inherited from its own
+  /// predecessor instead.
   private Optional<Review.Earlier> alreadyKnown(AnalysisOperations.Start request) {
     Review review =
         records

@@ -14,9 +14,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// A short summary of a finished analysis. If the recording covers several patients, the worst
-/// result counts.
+/// A short summary of a finished analysis, which decides whether the recording needs a person's
+/// attention. If the recording covers several patients, the worst result counts.
 ///
+/// @param standing the review status that the result calls for
+/// @param priority orders verdicts with the same status, highest first
 /// @param text a phrase that may contain a patient's name and measurements
 /// @param findings a digest of each finding for any patient, covering the vital sign and the
 ///   severity but no measured value

@@ -20,8 +20,9 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/// Summarises the analysis reports that a caller may read. The caller doesn't receive the reports
-/// themselves, so the audit log records the folder whose figures were listed instead of downloads.
+/// Summarises the reports of several analysed recordings (a cohort of patients) for a caller who
+/// may read them. The caller receives only the summarised measurements, not the reports themselves,
+/// so the audit log gets one `list-figures` entry per bucket instead of one download per report.
 /// Thread-safe.
 public final class CohortReader {
   /// The maximum number of vital signs in one response, over all patients. Each takes about 1 KiB
@@ -95,6 +96,8 @@ public final class CohortReader {
     }
   }
 
+  /// Returns the deepest folder that contains both folders. For example, `lab/a/b/` and `lab/a/c/`
+  /// share `lab/a/`.
   static String sharedFolder(String one, String other) {
     String shared = one;
     while (!other.startsWith(shared)) {

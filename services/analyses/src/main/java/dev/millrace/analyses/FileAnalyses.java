@@ -32,9 +32,12 @@ import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/// Stores analysis records and finds them by file. An analysis belongs to the content that it read,
-/// whatever that content is now called. Its record is updated when the inputs or the result are
-/// renamed. This class doesn't check permissions. Thread-safe.
+/// Stores the catalog records of analyses, and finds them by file. An analysis is a job that reads
+/// a recording (a main file and its companion files) and writes a report into a result folder.
+///
+/// An analysis belongs to the content that it read, whatever the files are now called, so its
+/// record is updated when the inputs or the result are renamed. Content is compared by its
+/// fingerprint, the `ContentTag`. This class doesn't check permissions. Thread-safe.
 public final class FileAnalyses {
   /// The main input file, result folder and job of an analysis.
   public record FileAnalysis(KeyScope mainFile, KeyScope result, JobId job) {}
@@ -309,6 +312,7 @@ public final class FileAnalyses {
         () -> records.change(index.write(Optional.of(before), after.key(), after)));
   }
 
+  /// Returns the current version of a file, provided that it has the given content.
   Optional<StoredVersion> holding(KeyScope file, ContentTag content) {
     return versions
         .find(ObjectRef.current(file.bucket(), new ObjectKey(file.path())))

@@ -12,13 +12,17 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/// Notifies alert recipients about the findings of analyses that rules started. Each channel
-/// receives a message once, unless the sender crashes just after sending it. Thread-safe.
+/// Notifies alert recipients about analysed recordings that need attention (findings). This applies
+/// only to analyses that were started by a rule, the automation that processes new files in a
+/// folder. Each channel receives a message once, unless the sender crashes just after sending it.
+/// Thread-safe.
 ///
-/// @param wanted returns the level of detail that the named rule currently sends
+/// @param wanted given a rule's name, returns how much detail the rule's messages currently
+///   contain, or empty if the rule no longer sends any
 public record FindingMessages(
     FileAnalyses analyses, Function<String, Optional<FindingDetail>> wanted) {
-  /// The number of findings per step that get their own message. The rest are combined into one.
+  /// The number of findings that get their own message in one call of `send`. The rest are combined
+  /// into one message.
   private static final int MAX_SINGLE_MESSAGES = 5;
 
   private static final int STEP_FINDINGS = 200;
@@ -33,7 +37,8 @@ public record FindingMessages(
 
   /// Sends the findings that a channel hasn't received yet, worst first.
   ///
-  /// @param names the names of all channels
+  /// @param name the name of `channel`
+  /// @param names the names of all channels. A message is dropped once all of them have received it
   public void send(String name, Set<String> names, Channel channel) {
     List<StoredAnalysis> due = new ArrayList<>();
     analyses

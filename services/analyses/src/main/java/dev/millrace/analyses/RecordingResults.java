@@ -29,17 +29,19 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
-/// Implements [ResultOperations], which give access to a result through its recording. Anyone who
-/// may read all files of a recording could compute its result, and so may read that result. This
-/// applies only while the files still have the analysed content, under the names in the analysis
-/// record. Thread-safe.
+/// Implements [ResultOperations], which let a caller read the result of an analysis without having
+/// permission for the result folder. Anyone who may read all files of a recording could compute its
+/// result, and so may read that result. This applies only while the files still have the analysed
+/// content, under the names in the analysis record. Thread-safe.
 ///
+/// @param views converts stored analyses to the form that callers receive
 /// @param engine the engine, without permission checks
 public record RecordingResults(
     FileAnalyses analyses, AnalysisRecords views, Guard guard, Audit audit, Millrace engine) {
   private static final int MAX_FILES = 2000;
 
-  /// The result files that may be read this way, which are those that the result page needs.
+  /// The result files that access to the recording lets a caller read. These are the files that the
+  /// result page needs.
   private static final Pattern READABLE =
       Pattern.compile(
           "report\\.json|episodes\\.csv|annotations\\.csv|charts/\\d{1,9}\\.levels|pictures/\\d{1,9}\\.png");
@@ -53,8 +55,9 @@ public record RecordingResults(
   boolean mayRead(Caller caller, StoredAnalysis stored) {
     StoredAnalysis analysis = analyses.withAllInputs(stored);
     int inputs = analysis.inputs().size();
-    // With exactly `MAX_INPUTS` inputs, there may have been more that were lost with the job
-    // record.
+    // A stored analysis lists at most `MAX_INPUTS` inputs, and only the job record has the rest.
+    // Exactly that many could mean that the job record is gone and the list is incomplete, so
+    // access is denied.
     return inputs != StoredAnalysis.MAX_INPUTS
         && inputs == analysis.contents().size()
         && IntStream.range(0, inputs)
@@ -78,7 +81,7 @@ public record RecordingResults(
         .max(Comparator.comparingLong(StoredAnalysis::startedMillis));
   }
 
-  /// The newest analysis of a main file, if it has its report.
+  /// Returns the newest analysis of a recording's main file, provided that its report exists.
   Optional<StoredAnalysis> withReport(Caller caller, KeyScope file) {
     return find(caller, file).filter(one -> analyses.hasResult(one, one.result()));
   }

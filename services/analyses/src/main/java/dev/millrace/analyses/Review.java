@@ -4,11 +4,13 @@ import dev.millrace.client.operation.AttentionOperations.Seen;
 import java.util.List;
 import java.util.Optional;
 
-/// Tracks whether an analysis needs a person's attention. It is part of the analysis record, so it
-/// is moved and erased with the analysis. The measured values stay in the report, which is
-/// encrypted.
+/// Tracks whether an analysis of a recording needs a person's attention. The review is part of the
+/// analysis record, so it is moved and erased with the analysis. The measured values stay in the
+/// report, which is encrypted.
 ///
+/// @param standing the status of the review
 /// @param priority orders reviews with the same status, highest first
+/// @param seen who marked the analysis as seen for everyone, and when
 /// @param message the notification, present until the alert recipients have received it
 /// @param earlier the known findings, present while a result from an earlier release is being
 ///   recomputed
@@ -31,7 +33,7 @@ record Review(
   record Earlier(Status standing, List<Integer> findings, Optional<Seen> seen) {
     static final int MAX_FINDINGS = 500;
 
-    /// Whether a result has nothing that is new or worse.
+    /// Returns whether the recomputed result has no finding that is new or worse than these.
     boolean covers(AnalysisSummary analysisSummary) {
       return analysisSummary.standing() == Status.NOT_JUDGED
           || (analysisSummary.standing() == standing
@@ -64,7 +66,7 @@ record Review(
     return standing != Status.CLOSED && seen.isEmpty();
   }
 
-  /// Whether its message is ready to be sent.
+  /// Returns whether the notification is ready to be sent.
   boolean due() {
     return open() && standing != Status.PENDING && message.isPresent();
   }

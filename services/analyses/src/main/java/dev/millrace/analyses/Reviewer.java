@@ -23,8 +23,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/// Reads the report of each finished analysis, and records whether the analysis needs a person's
-/// attention. Thread-safe. See decision 156.
+/// Reads the report of each finished analysis, and records in the analysis's [Review] whether it
+/// needs a person's attention. This runs as a background task, and also on demand when findings are
+/// listed. Thread-safe. See decision 156.
 public final class Reviewer {
   /// The age at which a review is closed if the analysis comes from an earlier release or has lost
   /// its result.
@@ -33,7 +34,8 @@ public final class Reviewer {
   /// The maximum number of records that one step reads.
   private static final int STEP_RECORDS = 200;
 
-  /// The key of an index entry that marks that every analysis has been given a review.
+  /// The key of a marker entry in the index. The entry exists once every analysis from an earlier
+  /// release has been given a review.
   private static final String COMPLETE = "#reviewed";
 
   private static final int TEXT_CHARACTERS = 400;
@@ -61,7 +63,8 @@ public final class Reviewer {
     this.clock = clock;
   }
 
-  /// One step of the duty `findings`.
+  /// Runs one iteration of the background task `findings`, which reviews the next page of pending
+  /// analyses.
   public void step() {
     if (!records.any(StoredAnalysis.KIND, "")) {
       DutyRun.idleUntilCatalogChanges();
@@ -90,6 +93,8 @@ public final class Reviewer {
     }
   }
 
+  /// Adds a review to the next page of analyses from releases that had no reviews. Recent analyses
+  /// become pending, and older ones are closed.
   private void enterEarlier() {
     var page = records.list(StoredAnalysis.KIND, "", earlierAfter, STEP_RECORDS);
     boolean all = true;

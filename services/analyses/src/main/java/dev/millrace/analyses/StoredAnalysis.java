@@ -16,11 +16,15 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// The catalog record of an analysis, keyed by the `BUCKET/PATH` of its result.
+/// The catalog record of an analysis, which is a job that reads a recording and writes a report
+/// into a result folder. The record is keyed by the `BUCKET/PATH` of that folder, and can also be
+/// found through the search terms that `terms` returns.
 ///
-/// @param inputs the input files, limited to the first `MAX_INPUTS`
-/// @param contents the content tags of `inputs`; empty in records written by release 0.2
-/// @param review empty in records written by earlier releases
+/// @param inputs the input files, starting with the recording's main file and limited to the first
+///   `MAX_INPUTS`
+/// @param contents the content fingerprints of `inputs`; empty in records written by release 0.2
+/// @param review whether the analysis needs a person's attention; empty in records written by
+///   earlier releases
 record StoredAnalysis(
     BucketName bucket,
     ObjectKey path,
@@ -70,9 +74,9 @@ record StoredAnalysis(
     return KeyScope.of(inputs.get(index).bucket(), inputs.get(index).key());
   }
 
-  /// Returns the index terms. An analysis is indexed by its result, the names of its inputs and the
-  /// content of its main file. If it has a review, it is also indexed by its job and by what
-  /// remains to be done.
+  /// Returns the search terms under which this record is indexed: its result, the names of its
+  /// inputs and the content of its main file. An analysis with a review is also indexed by its job,
+  /// by its status while the review is open, and by `DUE` while its message is waiting to be sent.
   List<String> terms() {
     List<String> terms = new ArrayList<>(List.of(FileIndex.term(result())));
     inputs.forEach(input -> terms.add(FileIndex.term(KeyScope.of(input.bucket(), input.key()))));

@@ -16,7 +16,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Finds and names recordings as `millrace analyse` does, for clients in other languages.
+/// Groups stored files into recordings and names them, as `millrace analyse` does. It runs on the
+/// server, so that clients in other languages don't need their own implementation.
 final class StoredRecordings {
   private StoredRecordings() {}
 

@@ -21,8 +21,9 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/// Stores analysis templates. Administrators' templates are shared with everyone, and other users'
-/// templates are private. Thread-safe.
+/// Stores analysis templates, the named JSON settings that describe how to read and analyse a
+/// recording. Administrators' templates are shared with everyone, and other users' templates are
+/// private. Thread-safe.
 public final class TemplateRecords {
   private static final int MAX_TEMPLATES = 100;
   private static final String SHARED = "shared/";

@@ -34,11 +34,13 @@ import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
-/// Lists the analyses that need review, for callers who may read their results or recordings. It
+/// Lists the open findings: analyses of recordings that need a person's attention and haven't been
+/// marked as seen. A caller sees a finding if they may read its result or its recording. This class
 /// reads only the index entries for the caller's folders, and checks each one against the current
 /// permissions and files. Thread-safe.
 ///
-/// @param byRecording decides who may read an analysis through its recording
+/// @param byRecording decides whether a caller may read an analysis because they may read its
+///   recording
 public record UnreviewedAnalyses(
     FileAnalyses analyses,
     Reviewer reviewer,
@@ -85,7 +87,8 @@ public record UnreviewedAnalyses(
   ///
   /// @param marked the ids of items that the caller has marked as seen for themselves only
   public Items list(Caller caller, Set<String> marked) {
-    // The background task also reviews these, but slightly later.
+    // The [Reviewer]'s background task would also review these pending analyses, but slightly
+    // later.
     List<Row<StoredAnalysis>> pending = rows(caller, Status.PENDING).limit(MAX_LISTED).toList();
     var _ = each(pending, reviewer::review);
     boolean more = false;

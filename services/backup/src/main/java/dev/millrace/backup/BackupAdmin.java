@@ -58,14 +58,16 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-/// The handlers of [BackupOperations]. Thread-safe.
+/// Handles the administrative requests in [BackupOperations]: managing backup *targets*
+/// (destinations), the schedule, and backup tasks. A target may consist of several disks that are
+/// rotated. Thread-safe.
 public final class BackupAdmin {
 
   private static final Duration POLL = Duration.ofMillis(20);
   private static final int POLLS = 25;
 
-  /// Limits key replacements, because the store keeps every replaced key for disks that are
-  /// disconnected.
+  /// The maximum number of times that a target's recovery key can be replaced. The store has to
+  /// keep every replaced key, because disconnected disks may still need it.
   private static final int MAX_EARLIER_KEYS = 100;
 
   private final Records changes;

@@ -21,11 +21,12 @@ import java.util.Comparator;
 import java.util.Optional;
 
 /// Starts backup tasks on request and on schedule, and restarts a task whose master has stopped
-/// responding. One thread on the leader calls [#step].
+/// responding. One thread on the leader calls [#step] periodically, and a running task shows that
+/// it is alive by updating its catalog record.
 public final class BackupScheduler {
 
-  /// A task is taken over when its record hasn't changed for this many steps. Counting steps avoids
-  /// relying on a clock.
+  /// A task is taken over when its record hasn't changed for this many calls of `step`. Counting
+  /// calls avoids relying on a clock.
   static final int SILENT_STEPS = 3;
 
   /// A task is abandoned after this many steps without a change, because no master was able to take
@@ -106,7 +107,7 @@ public final class BackupScheduler {
     }
   }
 
-  /// Starts the next due backup. A time in the future is treated like one in the past, so that a
+  /// Starts the next due backup. A recorded time far in the future counts as overdue too, so that a
   /// clock that was once wrong can't stop backups.
   private void startDue(Duration period) {
     long now = clock.currentMillis();

@@ -44,10 +44,14 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/// Performs each kind of backup task, and records its results in the catalog.
+/// Performs each kind of backup task on one target, such as creating a snapshot, verifying, pruning
+/// old snapshots or restoring files, and records the results in the catalog. A target may have
+/// several removable disks, and its *marker* file says which one is connected and which store owns
+/// it.
 final class BackupTaskExecutor {
 
-  /// A step is retried after a leader change, or if a chunk that it needed has been freed.
+  /// The number of tries for an operation. It is retried after a leader change, or if a chunk that
+  /// it needed has been freed.
   private static final int ATTEMPTS = 4;
 
   private static final Duration PAUSE = Duration.ofSeconds(3);
@@ -252,8 +256,8 @@ final class BackupTaskExecutor {
         failures.add(String.valueOf(e.getMessage()));
       }
     }
-    // Read back regardless, so that a backup or prune that fails every day doesn't stop the search
-    // for damage.
+    // Verify the next part of the target regardless, so that a backup or prune that fails every day
+    // doesn't stop the search for damage.
     failures.addAll(readBack());
     return new BackupReport(
         saved.snapshot(), saved.figures(), saved.notes(), failures.stream().distinct().toList());

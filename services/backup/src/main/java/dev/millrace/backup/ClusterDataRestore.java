@@ -17,8 +17,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// Copies the data of a restored cluster from the backup target, and records its progress after
-/// each volume.
+/// Implements `millrace backup fill`. After a cluster's catalog has been restored, this copies the
+/// files' contents from the backup target onto the cluster's nodes. It records its progress after
+/// each volume, so that it can be resumed.
 final class ClusterDataRestore {
 
   private final SnapshotWriter.Source store;

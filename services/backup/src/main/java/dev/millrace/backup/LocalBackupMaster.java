@@ -45,9 +45,12 @@ public final class LocalBackupMaster implements BackupMaster, AutoCloseable {
 
   /// The dependencies of the master, which doesn't close any of them.
   ///
+  /// @param home the node's data directory
   /// @param volumeFolders supplies the folders in which this machine stores volumes
-  /// @param format supplies the active feature format
-  /// @param restorer supplies empty unless this master is the leader of a cluster
+  /// @param format supplies the store's active format version
+  /// @param restorer supplies the means to write restored data to the cluster's volumes, or empty
+  ///   unless this master is the leader of a cluster
+  /// @param duties the runner for background tasks
   public record Parts(
       NodeId node,
       Path home,
@@ -95,7 +98,7 @@ public final class LocalBackupMaster implements BackupMaster, AutoCloseable {
   @Override
   public AddedTarget add(BackupMaster.Addition addition) {
     if (parts.format().getAsInt() < FeatureFormat.INDEXES) {
-      // An older leader would ignore the hold on garbage collection.
+      // An older leader wouldn't pause garbage collection during a backup.
       throw new MillraceException(
           ErrorCode.UNSUPPORTED,
           "backup: the upgrade of the cluster is not finished: run 'millrace upgrade finish'");

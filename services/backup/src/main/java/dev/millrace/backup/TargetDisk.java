@@ -17,7 +17,9 @@ import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
-/// Access to the store's record of the disk or bucket that a task found at a target.
+/// Reads and updates the catalog's record of one backup disk or bucket, which lists the snapshots
+/// that should be on it (see `SnapshotIds`). A backup target may rotate several disks, each with
+/// its own record.
 final class TargetDisk implements KnownSnapshots {
 
   private final DiskRecords disks;
@@ -75,8 +77,8 @@ final class TargetDisk implements KnownSnapshots {
             lastGood(complete, disk.snapshots().held())));
   }
 
-  /// Lists the snapshots, and records which ones have disappeared or reappeared, so that `health`
-  /// reports the same.
+  /// Lists the snapshots on the disk, and records which expected ones have disappeared or
+  /// reappeared, so that `millrace health` agrees with the listing.
   SnapshotList list(Repository repository) {
     // A task may add and remove snapshots meanwhile.
     List<String> expected = new ArrayList<>(expected());

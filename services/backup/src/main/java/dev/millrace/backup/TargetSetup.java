@@ -36,8 +36,11 @@ import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// Sets up a new target, adds another disk to a target, or takes over a target that contains
-/// backups of this store.
+/// Registers a backup target, which is a folder or an S3 location. It sets up a new target, adds
+/// another removable disk that is used at the same path, or takes over a target that already
+/// contains backups of this store.
+///
+/// Each disk has a *marker* file with an owner id, which identifies the store that may write to it.
 final class TargetSetup {
 
   private static final String SAME_DISK =
@@ -169,8 +172,9 @@ final class TargetSetup {
         it -> parts.withPlacement(it).cleaned(cleanMillis).withEarlierKey(!earlierKeys.isEmpty()));
   }
 
-  /// Removes the snapshots of a copied disk from the original disk's record. A disk that has every
-  /// snapshot expected under its name is the original itself, and is rejected.
+  /// Handles a new disk that is a copy of a registered one, by removing the copy's snapshots from
+  /// the original disk's record. If the new disk has every snapshot expected on the original, it is
+  /// the original itself, and is rejected.
   private void separate(Repository copy, TargetMarker marker) {
     String address = copy.target().address();
     List<String> ids = copy.snapshots().ids();
@@ -192,7 +196,8 @@ final class TargetSetup {
         });
   }
 
-  /// Takes over a target, and returns the ids of the held snapshots, which are never pruned.
+  /// Makes this store the owner of a target that already has backups. Returns the ids of the
+  /// snapshots that are *held*, which means never pruned (see `UnrecognizedSnapshots`).
   private List<String> takeOver(
       TargetSecrets given, Optional<BackupRecords.StoredTarget> known, boolean keepFiles) {
     Repository repository = given.open();
@@ -202,8 +207,8 @@ final class TargetSetup {
       requireNoErasedFiles(repository);
     }
     Optional<TargetMarker> found = repository.marker();
-    // An unreadable marker can be replaced only if it is from 0.3.0, which wrote no second copy and
-    // nothing that must be kept.
+    // An unreadable marker may be replaced only if it has no second copy. It is then from release
+    // 0.3.0, whose markers contain nothing that must be kept.
     if (found.isEmpty()
         && repository.integrity(Repository.copyOf(BackupTarget.MARKER)) == Integrity.UNREADABLE) {
       throw repository.unreadable(BackupTarget.MARKER);

@@ -21,15 +21,16 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Runs one attempt of a task on its own thread, and keeps renewing the task's record. The work
-/// stops if the record no longer belongs to this attempt. Thread-safe.
+/// Runs one attempt of a backup task on its own thread. It keeps renewing the task's catalog
+/// record, which shows other masters that the task is alive. The work stops if the record no longer
+/// belongs to this attempt. Thread-safe.
 final class TaskAttempt implements TaskProgress {
 
   private static final Logger LOG = LoggerFactory.getLogger(TaskAttempt.class);
   private static final Duration STOP_WITHIN = Duration.ofSeconds(10);
 
-  /// After this many renewals without progress, the target counts as hung. The task then fails,
-  /// which releases the garbage hold.
+  /// After this many renewals without progress (15 minutes), the backup target counts as hung. The
+  /// task then fails, which lets garbage collection resume.
   private static final int STALLED_RENEWALS = 900;
 
   private final BackupRecords.RunningTask claim;
@@ -41,6 +42,7 @@ final class TaskAttempt implements TaskProgress {
   private final AtomicLong total = new AtomicLong();
   private volatile boolean stopped;
 
+  /// @param claim the record with which this attempt claimed the task
   /// @param ownerCheck fails if another store has taken over the target
   TaskAttempt(BackupRecords.RunningTask claim, TaskRecords tasks, Runnable ownerCheck) {
     this.claim = claim;

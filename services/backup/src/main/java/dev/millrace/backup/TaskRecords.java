@@ -21,9 +21,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/// The records of a store's single running backup task and its most recent finished tasks. The
-/// running task's record acts as the lock on all targets, and is created and deleted together with
-/// the hold on garbage collection. Thread-safe.
+/// The catalog records of a store's single running backup task and its most recent finished tasks.
+/// The running task's record acts as the lock on all backup targets. A task that creates a snapshot
+/// also pauses garbage collection, with a hold that is created and deleted together with that
+/// record. Thread-safe.
 final class TaskRecords {
 
   private static final int KEPT_ENDED = 10;
@@ -38,7 +39,6 @@ final class TaskRecords {
     this.records = new Records(catalog);
   }
 
-  /// Returns whether a task creates a snapshot.
   static boolean createsSnapshot(StartBackupTask request) {
     return request.action() == BackupAction.RUN || request.action() == BackupAction.SCHEDULED;
   }
@@ -174,8 +174,8 @@ final class TaskRecords {
                 task.doneBytes(),
                 task.totalBytes(),
                 Optional.of(report))));
-    // Files that couldn't be restored say little about the target, because their destinations may
-    // simply be taken.
+    // Don't count a failed file restore against the target, because the cause may simply be that
+    // the destination already exists.
     if (blameTarget
         && task.request().action() != BackupAction.GET
         && !report.failures().isEmpty()) {

@@ -15,16 +15,17 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/// When a store takes over a target, finds the snapshots that aren't known to come from its own
-/// history. The original store may have kept running after the snapshot from which this store was
-/// restored.
+/// Finds the snapshots at a backup target that another store may have written. This is needed when
+/// a restored store takes over the target, because the original store may have kept running and
+/// making backups. Such snapshots are *held*: they are never pruned automatically, because they may
+/// contain files that this store lacks.
 record UnrecognizedSnapshots(SnapshotWriter.Source store, TargetSecrets target) {
 
   private static final int MAX_NAMED = 10;
 
   /// Returns the ids of the held snapshots, oldest first.
   ///
-  /// @param marker the target's marker from before the takeover
+  /// @param marker the document that named the target's owner before the takeover
   List<String> find(Repository repository, Optional<TargetMarker> marker) {
     String address = repository.target().address();
     String name = marker.map(TargetMarker::diskName).orElse(TargetMarker.FIRST_DISK);
@@ -49,7 +50,8 @@ record UnrecognizedSnapshots(SnapshotWriter.Source store, TargetSecrets target) 
     boolean owned =
         known.stream()
             .anyMatch(it -> marker.map(TargetMarker::owner).equals(Optional.of(it.owner())));
-    // A restore records its snapshot's time in the record of the target that it disowned.
+    // A restore clears the owner in the target's record, and stores the restored snapshot's time
+    // there.
     long ownMillis =
         Stream.concat(
                 disks.stream().map(StoredDisk::lastGoodMillis),

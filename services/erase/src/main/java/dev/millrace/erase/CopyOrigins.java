@@ -14,15 +14,17 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/// Maps copies back to the job results that they were made from. A copy whose data was rewritten
-/// doesn't record a producing job itself. This class follows chains of complete copies of any
-/// length, and stores nothing for copies of uploads. Not thread-safe.
+/// Maps copies back to the job results that they were made from, so that an erasure can trace a
+/// copy through the job's inputs. This is needed because a copy whose data was rewritten doesn't
+/// record the producing job itself. This class follows chains of complete copies of any length, and
+/// stores nothing for copies of uploads. Not thread-safe.
 final class CopyOrigins {
   private final Map<VersionId, Source> byCopy = new HashMap<>();
   private final Map<StoredDataId, Source> byBytes = new HashMap<>();
   private final Set<VersionId> copied = new HashSet<>();
 
-  /// The copied results that still exist. They carry the marks that older source records lack.
+  /// The copied results that still exist. Unlike older copy records, an existing version says which
+  /// of the job's inputs it was made from (`Source.mark`).
   private final Map<VersionId, Source> existing = new HashMap<>();
 
   /// The contents of the copies that may come from a result, or from parts of files.

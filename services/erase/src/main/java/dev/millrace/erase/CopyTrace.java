@@ -9,7 +9,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// Traces copies whose data was rewritten instead of shared, using their [SourceRecords].
+/// The part of an erasure's search that finds copies whose bytes were written again, instead of
+/// sharing the original's chunks. [SourceRecords] lists the sources of each such copy. If a source
+/// is related to the files being erased, this class adds the copy to the [TraceResults], with a
+/// [Derivation] that says how closely and why.
 record CopyTrace(TraceResults results, DerivationClassifier classifier) {
   void run(Catalog catalog) {
     CatalogQuery.ListRecords.all(catalog::query, SourceRecords.OF_COPY, "")
@@ -23,7 +26,8 @@ record CopyTrace(TraceResults results, DerivationClassifier classifier) {
     List<Source> sources = row.subList(1, row.size());
     Source first = sources.getFirst();
     if (first.isLocal()) {
-      // The archive's other files may contain other people's data.
+      // The sources are local files, so the copy is the archive of a folder sent with `--ship`. Its
+      // other files may contain other people's data, so it is at best MIXED.
       sources.stream()
           .flatMap(file -> classifier.asLocal(file).stream())
           .reduce(Derivation::closer)
@@ -45,9 +49,9 @@ record CopyTrace(TraceResults results, DerivationClassifier classifier) {
         results.expectContent(copy, derivation);
       }
     });
-    // Clients move large files with such copies, so the source belongs to the erasure if the copy
-    // does. A copy that only possibly belongs says nothing about a job result, which is classified
-    // by its inputs.
+    // Clients move a large file by copying it whole and deleting the source, so if the copy must be
+    // erased, so must its source. The exception is a source that is a job result, which is
+    // classified by its inputs: a copy that is only POSSIBLE doesn't implicate it.
     if (isWhole(copy, first) && !results.isSpared(copy.version())) {
       boolean upload = classifier.origins().result(first).isEmpty();
       Derivation.closest(results.named(copy.version()), results.sharing(copy))

@@ -4,7 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// How closely something is related to the files being erased, and the reason to show the user.
+/// How closely a file version or job is related to the files being erased, and the explanation to
+/// show the user, such as "a copy of lab/a.txt".
 record Derivation(DerivationDistance group, String reason) {
   Derivation because(String other) {
     return new Derivation(group, other);

@@ -8,9 +8,12 @@ import dev.millrace.model.catalog.SourceRecords.Source;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/// Decides whether and how a version is related to what the trace has found so far. Version ids,
-/// shared chunks and job inputs count as proof. Equal content doesn't, because many patients can
-/// have the same form or result. See `docs/design/access.md`.
+/// Decides whether a file version is related to the files being erased, given what the search has
+/// found so far ([TraceResults]). The result is a [Derivation]: how closely the version is related,
+/// and why.
+///
+/// Version ids, shared chunks and job inputs count as proof. Equal content is only grounds for
+/// suspicion, because many patients can have the same form or result. See `docs/design/access.md`.
 record DerivationClassifier(
     TraceResults results, CopyOrigins origins, IdenticalContentFinder identicalContent) {
   /// Shorter results, such as a count, are often equal by chance.
@@ -84,9 +87,12 @@ record DerivationClassifier(
         .map(it -> it.atBest(derived ? DerivationDistance.UNTRACED : DerivationDistance.POSSIBLE));
   }
 
-  /// Returns the suspicion about a job result, which is normally classified by its own inputs.
-  /// Doubt remains if it is unknown which of the job's outputs it is, or if a traced upload may
-  /// have been a downloaded copy of it.
+  /// Returns the grounds for suspecting a job result, which is normally classified by its own
+  /// inputs. The result is POSSIBLE if it matches a traced output of the same job for the same
+  /// input. It is UNTRACED (reported but not destroyed) if it is unknown which of the job's outputs
+  /// it is, or if a traced upload may have been a downloaded copy of it.
+  ///
+  /// @param equal a traced version with the same content, if there is one
   private Optional<Derivation> ofResult(
       Source result, Optional<TracedVersion> equal, boolean exists) {
     JobId job = result.producer().orElseThrow();

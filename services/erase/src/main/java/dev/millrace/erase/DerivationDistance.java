@@ -2,8 +2,10 @@ package dev.millrace.erase;
 
 import dev.millrace.client.operation.EraseOperations.Group;
 
-/// How closely something is related to the files being erased, from closest to most distant. The
-/// first three constants correspond to the [Group]s.
+/// How closely a file version or job is related to the files being erased, from closest to most
+/// distant. The first three constants correspond to the [Group]s that users see: an `OWN` item
+/// derives only from the erased files, a `MIXED` item also derives from other files, and a
+/// `POSSIBLE` item may derive from them without proof.
 enum DerivationDistance {
   OWN,
   MIXED,

@@ -6,8 +6,12 @@ import dev.millrace.records.Kind;
 import dev.millrace.wire.FeatureFormat;
 import java.util.List;
 
-/// An erasure request. It is stored under a random id until the erasure has finished.
+/// A request to erase files permanently, along with their copies and derived results. It is stored
+/// under a random id until the erasure has finished.
 ///
+/// @param target the file or folder to erase
+/// @param upTo the most distantly related group of items to destroy
+/// @param except the files and folders to leave in place
 /// @param storedUntilMillis the cutoff time. Anything stored in the target or moved there later
 ///   isn't erased
 record EraseOrder(KeyScope target, Group upTo, List<KeyScope> except, long storedUntilMillis) {

@@ -21,15 +21,18 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// The actions that an erasure takes on the findings of an [ErasureTrace].
+/// What an erasure will destroy and what it will leave. A [ErasureTrace] first finds everything
+/// related to the files being erased, and groups it by how closely it is related. The plan selects
+/// the groups that the user asked for.
 ///
 /// @param versions the versions to destroy
-/// @param locked the versions that would be destroyed if they weren't locked
-/// @param apart the versions that are kept because they are untraced or their group wasn't
-///   requested
+/// @param locked the versions that would be destroyed if they had no object lock
+/// @param apart the related versions that are kept, because they could equally come from other
+///   files or their group wasn't requested
 /// @param jobs the jobs to stop and redact. Their records are deleted if none of their results
 ///   remain
-/// @param liveElsewhere the current versions of users' files outside the named scopes
+/// @param liveElsewhere the current versions of users' files outside the files and folders that the
+///   user named
 record ErasePlan(
     List<TracedVersion> versions,
     List<TracedVersion> locked,
@@ -38,7 +41,11 @@ record ErasePlan(
     List<FileAnalysis> analyses,
     List<FileLink> links,
     Set<VersionId> liveElsewhere) {
-  /// @param named the scopes whose links are revoked, whatever they point to
+  /// Builds the plan from the findings of a trace.
+  ///
+  /// @param named the files and folders whose share links are revoked, whichever version they point
+  ///   to
+  /// @param upTo the most distantly related group to destroy
   static ErasePlan of(
       Catalog catalog,
       ErasureScope erasureScope,
@@ -86,8 +93,9 @@ record ErasePlan(
             .collect(Collectors.toSet()));
   }
 
-  /// Returns whether a scope belongs to the erasure by name. In an earlier state of the catalog,
-  /// the name may belong to a file that was later moved away.
+  /// Returns whether a file or folder is one that the user asked to erase. A matching name isn't
+  /// enough: in a restored catalog, the name may belong to an unrelated file that was later moved
+  /// away.
   private static boolean isNamed(
       Catalog catalog, ErasureScope erasureScope, KeyScope scope, long millis) {
     var versions = new UncheckedVersionLookup(catalog);
@@ -101,8 +109,9 @@ record ErasePlan(
                     || !erasureScope.names(scope, file.storedMillis()));
   }
 
-  /// Returns when an analysis started. Time-ordered ids stay in the future after a clock was ahead,
-  /// in which case the result's date is used instead of the job id's.
+  /// Returns when an analysis started, which is normally the timestamp in its job id. After the
+  /// clock has been ahead, new ids keep future timestamps, and the time when the result was stored
+  /// is used instead.
   private static long startMillis(Catalog catalog, FileAnalysis analysis, long nowMillis) {
     long millis = IdSource.millis(analysis.job().value());
     return millis <= nowMillis

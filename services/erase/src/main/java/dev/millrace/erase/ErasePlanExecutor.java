@@ -27,7 +27,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
-/// Executes an [ErasePlan] in the catalog. Every step is idempotent. Thread-safe.
+/// Permanently deletes the file versions, links and analyses that an [ErasePlan] lists, and redacts
+/// its jobs. Every step is an idempotent catalog change. Thread-safe.
 record ErasePlanExecutor(Catalog catalog, IdSource ids) {
   /// The number of concurrent changes. Concurrent changes share one catalog commit.
   private static final int AT_ONCE = 32;
@@ -70,8 +71,11 @@ record ErasePlanExecutor(Catalog catalog, IdSource ids) {
     }
   }
 
-  /// Returns whether an older version would become current and should be hidden by a delete marker.
-  /// It can't be hidden if the marker would replace a version that must stay.
+  /// Returns whether destroying the current version would expose an older version, which must then
+  /// be hidden by a delete marker. Returns false if the marker would replace the `null` version, as
+  /// it does in some buckets, and that version must stay.
+  ///
+  /// @param staying the key's versions that aren't being destroyed, newest first
   private boolean wouldSurface(BucketName bucket, List<Listed> staying) {
     return !staying.isEmpty()
         && !staying.getFirst().current()
@@ -114,8 +118,8 @@ record ErasePlanExecutor(Catalog catalog, IdSource ids) {
     }
   }
 
-  /// Executes a command, ignoring failures due to a concurrent change or lock. The next trace shows
-  /// what happened to the item.
+  /// Executes a command, ignoring failures caused by a concurrent change or an object lock. The
+  /// erasure searches again afterwards, and then sees what happened to the item.
   private void unlessOvertaken(CatalogCommand<?> command) {
     Failures.tolerating(
         ErrorCode.OBJECT_LOCKED, () -> unlessMissing(() -> catalog.execute(command)));

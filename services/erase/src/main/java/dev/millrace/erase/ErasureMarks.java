@@ -10,8 +10,10 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/// Builds the [ErasureHashes] that let a restore repeat one round of an erasure, sparing the same
-/// items that the round spared.
+/// Builds the [ErasureHashes] for one round of an erasure. A mark is a hashed entry in the list of
+/// erased files, which identifies a name, version or job without revealing it. When a backup is
+/// restored, the marks let Millrace erase the same items again, and keep the items that this round
+/// kept.
 final class ErasureMarks {
   private final Map<Id128, Long> marks = new HashMap<>();
   private final EraseOrder order;

@@ -7,7 +7,9 @@ import dev.millrace.model.catalog.MoveRecord;
 import java.util.List;
 import java.util.Optional;
 
-/// The starting point of an erasure: decides which files and versions were asked to be erased.
+/// The starting point of an erasure. It decides which files and versions were asked to be erased,
+/// and the search for derived data begins with these. A `Derivation` says how closely a version is
+/// related to those files, and why.
 interface ErasureScope {
   /// The derivation of a version that was asked to be erased.
   Derivation NAMED = new Derivation(DerivationDistance.OWN, "a version of a named file");
@@ -16,14 +18,16 @@ interface ErasureScope {
   /// this time.
   boolean names(KeyScope name, long millis);
 
-  /// Returns the derivation of a version that the erasure names, even if the version is spared.
+  /// Returns the derivation of a version that was asked to be erased, even if `exempts` excludes
+  /// the version. Returns empty for other versions.
   Optional<Derivation> derivation(StoredVersion version);
 
-  /// Returns the group of a version that had this name at this time, if the erasure covers it. The
-  /// version may no longer exist.
+  /// Returns how closely a version that had this name at this time is related to the files being
+  /// erased, or empty if it is unrelated. The version may no longer exist.
   Optional<DerivationDistance> ofEarlier(VersionId id, KeyScope name, long millis);
 
-  /// Whether a version must be neither destroyed nor followed.
+  /// Returns whether a version is excluded from the erasure. Such a version isn't destroyed, and
+  /// the search doesn't continue from it.
   boolean exempts(StoredVersion version);
 
   /// Returns the recorded moves that gave the named files their current names, newest first.

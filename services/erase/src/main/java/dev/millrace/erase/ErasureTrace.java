@@ -25,6 +25,7 @@ final class ErasureTrace {
   private final List<KeyScope> unreadPrograms = new ArrayList<>();
 
   /// @param content empty if file contents can't be read, as during a restore
+  /// @param scope the files that were asked to be erased
   /// @param mostVersions the limit above which the trace fails with `TOO_LARGE`
   ErasureTrace(
       Catalog catalog,
@@ -51,6 +52,7 @@ final class ErasureTrace {
     return origins;
   }
 
+  /// Returns the files that might contain erased data, but couldn't be read to compare them.
   Stream<KeyScope> uncompared() {
     return Stream.concat(identicalContent.unreadable().stream(), unreadPrograms.stream());
   }
@@ -67,8 +69,8 @@ final class ErasureTrace {
             .toList();
     var renames = new RenameTrace(versions, scope, results);
     do {
-      // Finish scanning first, because the other rules assume that a source not found here no
-      // longer exists.
+      // Repeat the version scan until it finds nothing new. The other rules assume that a source
+      // version that the scan didn't find no longer exists.
       do {
         var _ = results.takeChange();
         identicalContent.refresh();

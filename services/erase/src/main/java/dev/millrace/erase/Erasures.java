@@ -50,12 +50,15 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/// Implements [EraseOperations]. A search can take longer than a request, so each erasure runs on
-/// its own thread while the caller polls with a ticket. Thread-safe. See decision 90.
+/// Handles requests to erase files permanently, together with their copies and derived results
+/// ([EraseOperations]). An erasure can take longer than an HTTP request, so it runs on its own
+/// thread, and the caller polls for the result with a ticket (the erasure's id). [Eraser] does the
+/// actual work. Thread-safe. See decision 90.
 public final class Erasures implements AutoCloseable {
   private static final Duration STOPPING_POLL = Duration.ofMillis(100);
 
-  /// A cancelled job's runs have five seconds to exit. This number of polls covers twice that time.
+  /// A cancelled job's processes have five seconds to exit. This number of polls covers twice that
+  /// time.
   private static final int STOPPING_POLLS = 100;
 
   private static final Duration ANSWER_WITHIN = Duration.ofSeconds(3);
@@ -66,8 +69,8 @@ public final class Erasures implements AutoCloseable {
   /// Beyond this many tickets, finished erasures that no caller has fetched are dropped.
   private static final int MAX_TICKETS = 8;
 
-  /// How long to wait for caches to be cleared. The leader tells the nodes every five seconds which
-  /// parts to cache.
+  /// How long to wait for nodes to drop erased files from their share link caches. The leader tells
+  /// the nodes every five seconds which file parts to cache.
   private static final int CACHE_WAIT_SECONDS = 15;
 
   private final EraseParts parts;
@@ -262,8 +265,8 @@ public final class Erasures implements AutoCloseable {
         Text.printable(target.toString()) + ": nothing is stored under this name" + why);
   }
 
-  /// Cancels a job and waits for its runs to stop. They store their logs after stopping, and the
-  /// next search must find those logs.
+  /// Cancels a job and waits for its processes to stop. They store their logs after stopping, and
+  /// the next search must find those logs.
   private void cancel(JobId id) {
     var _ =
         unlessMissing(() -> {

@@ -36,8 +36,9 @@ import java.util.stream.Stream;
 /// time of the first move. The other two are [#foreign]: v2 merely used the same path, and v3 was
 /// moved out. A version that is moved into `ann/` after the cutoff time is foreign too.
 final class FormerNames {
-  /// A move that brought some versions closer to the target.
+  /// One move on the way that some versions took to the erasure's target.
   ///
+  /// @param ids the versions that went on to reach the target
   /// @param whole whether the file's whole history continued to the target. `mv` moves only one
   ///   version
   private record Hop(MoveRecord move, Set<VersionId> ids, boolean whole) {}
@@ -62,6 +63,7 @@ final class FormerNames {
   /// moved away from it.
   private final Map<KeyScope, Long> formerMillis = new HashMap<>();
 
+  /// The destinations of moves from outside the target that happened after the cutoff time.
   private final Set<KeyScope> lateNames = new HashSet<>();
 
   /// @param inside tests whether a name is in the target and not excluded
@@ -173,7 +175,7 @@ final class FormerNames {
         .orElse(name);
   }
 
-  /// Returns the current name of the file that a move placed.
+  /// Returns the current name of the file that `move` moved, following any later moves.
   static KeyScope present(Catalog catalog, MoveRecord move) {
     var key = new ObjectKey(move.to().path());
     var newest =
@@ -206,8 +208,8 @@ final class FormerNames {
     return formerMillis;
   }
 
-  /// Returns whether the file that had a name at the given time may since have been moved into or
-  /// out of the target.
+  /// Returns whether the file that was called `name` at the time `millis` may since have been moved
+  /// into or out of the target.
   boolean movedSince(KeyScope name, long millis) {
     return Stream.of(vacatedMillis, formerMillis)
         .anyMatch(times -> times.getOrDefault(name, Long.MIN_VALUE) >= millis);

@@ -18,9 +18,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/// Finds a traced version that has the same content as another version. ETags decide most cases.
-/// The data is read only if the sizes are equal and one ETag isn't an MD5: first the start and the
-/// end, and then everything. Not thread-safe.
+/// Helps an erasure to find a traced version (one already known to be related to the erased files)
+/// that has the same content as another version. ETags decide most cases. The data is read only if
+/// the sizes are equal and one ETag is opaque, which means that it isn't an MD5. The start and the
+/// end are compared first, and then everything. Not thread-safe.
 final class IdenticalContentFinder {
   private static final int MAX_DIGESTS = 100_000;
   private static final int MAX_UNREADABLE = 100;

@@ -32,7 +32,12 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Makes one pass over all jobs, and adds those that read a traced version to the findings.
+/// One step of an erasure's search (`ErasureTrace`). It makes one pass over all jobs, and adds to
+/// the findings every job that read a version related to the files being erased. A `Derivation`
+/// says how closely something is related to those files, and why.
+///
+/// @param scope the files that were asked to be erased
+/// @param results everything that the search has found so far
 record JobTrace(
     Catalog catalog, ErasureScope scope, TraceResults results, DerivationClassifier classifier) {
   /// Visits the jobs oldest first, so that one pass follows a chain of any length.
@@ -61,8 +66,8 @@ record JobTrace(
     private final Set<String> names;
     private final Set<ContentTag> unscanned;
 
-    /// The source records of the job's inputs. A job from before format 9 has none for inputs that
-    /// were already deleted at the upgrade.
+    /// The versions that the job read, as recorded in the catalog's `SourceRecords`. A job from
+    /// before data format 9 has no records for inputs that were already deleted at the upgrade.
     private final Map<VersionId, Source> sources = new HashMap<>();
 
     /// The table of a `--rows` job, which is traced in place of the individual inputs.
@@ -80,8 +85,9 @@ record JobTrace(
             SourceRecords.decode(record.value())
                 .forEach(source -> sources.put(source.version(), source));
           });
-      // The API allows a row's input to be a real file, and a recorded table must not hide such a
-      // file.
+      // A `--rows` job normally has generated row files as inputs, but the API also allows real
+      // files. In that case the inputs are traced individually, so that the table doesn't hide
+      // them.
       if (!job.spec().inputs().stream().allMatch(it -> ProgramFiles.isRow(it.bucket(), it.key()))) {
         table = Optional.empty();
       }
@@ -105,7 +111,8 @@ record JobTrace(
       List<Optional<Derivation>> further = new ArrayList<>();
       for (ObjectRef ref : SourceRecords.furtherFiles(spec.program())) {
         Optional<Derivation> derivation = derivation(ref);
-        // A shipped script or an environment isn't data, so it doesn't make the result mixed.
+        // A shipped script or an environment isn't data, so an unrelated one doesn't make the
+        // result count as mixed (made from both erased and other files).
         boolean software =
             ref.bucket().equals(BucketName.PROGRAMS)
                 || spec.program().runsScript()
@@ -136,6 +143,8 @@ record JobTrace(
           });
     }
 
+    /// Returns the derivation of each output of an `--each` job, keyed by the index of the output's
+    /// first input.
     private Map<Integer, Derivation> outputs(
         List<Optional<Derivation>> inputs, List<Optional<Derivation>> further) {
       Map<Integer, Derivation> outputs = new HashMap<>();

@@ -20,10 +20,11 @@ import java.util.stream.Gatherers;
 
 /// Removes the names of erased files from move records, change feeds and rule records. Thread-safe.
 record NameRemoval(Catalog catalog, IdSource ids) {
-  /// The number of moves that fit into one command even if they have the longest possible names.
+  /// The number of move records that can be deleted in one catalog command, even if they have the
+  /// longest possible names.
   private static final int COMMAND_MOVES = 100;
 
-  /// Removes the names within the scopes that have no versions left.
+  /// Removes every name that lies within `scopes` and no longer has any versions.
   void run(Set<KeyScope> scopes) {
     var versions = new UncheckedVersionLookup(catalog);
     forgetMoves(scopes);
@@ -53,6 +54,7 @@ record NameRemoval(Catalog catalog, IdSource ids) {
                 .change(moves.stream().flatMap(it -> it.deletion().stream()).toList()));
   }
 
+  /// Returns whether none of the versions that a move carried still exists.
   private boolean isGone(MoveRecord move) {
     List<VersionId> ids = FormerNames.versionsMovedIn(move);
     return new UncheckedVersionLookup(catalog)

@@ -7,8 +7,14 @@ import dev.millrace.model.catalog.MoveRecord;
 import java.util.List;
 import java.util.Optional;
 
-/// The files that an [EraseOrder] refers to, under their current and former names. A file that was
-/// moved out of the target doesn't count.
+/// The files that an erasure request ([EraseOrder]) refers to, under their current and former
+/// names. The request's target is a file or a folder, and a file that was moved out of it doesn't
+/// count.
+///
+/// @param former tells from the move records which versions belong to the target (`own`), and which
+///   belong to other files although they share a path with it (`foreign`)
+/// @param fileHistory the deleted versions in the target that are really the history of a live file
+///   elsewhere
 record NamedFiles(EraseOrder order, FormerNames former, RenamedFileHistory fileHistory)
     implements ErasureScope {
   @Override
@@ -28,8 +34,9 @@ record NamedFiles(EraseOrder order, FormerNames former, RenamedFileHistory fileH
         : Optional.empty();
   }
 
-  /// A version that was deleted before a move appears in no move record, and may belong to any
-  /// earlier file with that name.
+  /// Classifies a version that had the given name at the given time. A version that was deleted
+  /// before a move appears in no move record, and may belong to any earlier file with that name, so
+  /// it is only a possible match.
   @Override
   public Optional<DerivationDistance> ofEarlier(VersionId id, KeyScope name, long millis) {
     if (former.foreign().contains(id) || fileHistory.derivation(id).isPresent()) {

@@ -23,7 +23,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// Finds places from which erased data could be recovered, although they aren't versions derived
-/// from the named files.
+/// from the files that were asked to be erased (the named files). They are only reported to the
+/// user.
+///
+/// @param round the result of the erasure's search
 record OtherRecoverySources(Catalog catalog, Eraser.Round round) {
   /// Returns the inputs that are the sole source of a named file, from which a rule could
   /// regenerate it. They are never destroyed, because erasing a folder of results would otherwise
@@ -74,7 +77,8 @@ record OtherRecoverySources(Catalog catalog, Eraser.Round round) {
         .flatMap(output -> byOutput.getOrDefault(output, List.of()).stream());
   }
 
-  /// Returns the mixed results that are no longer in the store but may still be in a backup.
+  /// Returns the mixed results, made from both erased and other files, that are no longer in the
+  /// store but may still be in a backup.
   Stream<Item> mixedInSnapshots() {
     Set<JobId> present =
         round.trace().results().existing().stream()

@@ -8,16 +8,17 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Finishes erasures whose process has stopped, and keeps the list of erased files in the volumes
-/// up to date. One thread must call [#step] regularly. A step with no work parses no JSON.
+/// A background task that finishes erasures whose process has stopped. It also updates the copy of
+/// the list of erased files that is stored in the volumes, outside the catalog. One thread must
+/// call [#step] regularly. A step with no work is cheap, because it parses no JSON.
 public final class PendingErasures {
   /// How long to leave an erasure to the gateway that started it.
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   private final EraseParts parts;
 
-  /// The time at which to take over each order. Orders found in the first step are taken over
-  /// immediately.
+  /// The time at which to take over each unfinished erasure, by record key. Erasures found in the
+  /// first step are taken over immediately.
   private final Map<String, Long> dueNanos = new HashMap<>();
 
   private boolean first = true;

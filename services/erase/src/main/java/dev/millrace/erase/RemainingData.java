@@ -11,14 +11,17 @@ import java.util.Optional;
 
 /// Lists the data that an erasure can't remove, and how long it will remain.
 final class RemainingData {
-  /// Catalog snapshots go back seven days, and are created and removed once a day.
+  /// How long erased data may remain in catalog snapshots. They go back seven days, and are created
+  /// and removed once a day.
   private static final Duration CATALOG_COPIES = Duration.ofDays(10);
 
-  /// Longer than the time for which a reader that reads in parts pins a version, plus the garbage
-  /// collector's grace period.
+  /// How long unreferenced chunks normally remain on disk. This is longer than the time for which a
+  /// download in parts keeps a version from being collected, plus the garbage collector's grace
+  /// period.
   private static final Duration CHUNKS = Duration.ofMinutes(15);
 
-  /// Two cleanup periods, plus one for cancelled commands to exit.
+  /// How long copies may remain on workers: two cleanup periods, plus one for cancelled commands to
+  /// exit.
   private static final Duration WORKER_COPIES = Limits.WORKER_COPIES_PERIOD.multipliedBy(3);
 
   private RemainingData() {}

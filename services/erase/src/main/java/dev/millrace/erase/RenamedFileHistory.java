@@ -27,6 +27,8 @@ final class RenamedFileHistory {
 
   private final EraseOrder order;
   private final UncheckedVersionLookup versions;
+
+  /// Identifies each version's stored data, which a version shares with its copies.
   private final Map<VersionId, Id128> storages = new HashMap<>();
   private final Map<Id128, List<Copy>> byStorage = new HashMap<>();
   private final Map<VersionId, Derivation> derivations = new HashMap<>();
@@ -34,8 +36,8 @@ final class RenamedFileHistory {
 
   /// Scans all versions once, if the target contains a deleted version.
   ///
-  /// @param listed the results of earlier searches. A version that they only listed is never
-  ///   destroyed later, even if its live file is deleted during the erasure
+  /// @param listed the results of earlier searches. A version that they reported only as a possible
+  ///   match is never destroyed later, even if its live file is deleted during the erasure
   RenamedFileHistory(EraseParts parts, EraseOrder order, Map<VersionId, Derivation> listed) {
     this.order = order;
     this.versions = new UncheckedVersionLookup(parts.catalog());
@@ -76,7 +78,7 @@ final class RenamedFileHistory {
     List<Deletion> deletions = new ArrayList<>();
     int count = 0;
     boolean deleted = false;
-    // The trace refuses more versions than this.
+    // Stop at `MAX_VERSIONS`, because the erasure's search fails above that limit anyway.
     for (var all = versions.list(order.target(), true, Optional.empty()).iterator();
         all.hasNext() && count <= Eraser.MAX_VERSIONS; ) {
       Listed entry = all.next();
@@ -133,7 +135,8 @@ final class RenamedFileHistory {
         .anyMatch(entry -> entry.version().equals(copy.id));
   }
 
-  /// Returns the derivation of a version whose file was renamed away.
+  /// If a version belongs to a file that was renamed away, returns its classification as a possible
+  /// match, with the reason.
   Optional<Derivation> derivation(VersionId id) {
     return Optional.ofNullable(derivations.get(id));
   }

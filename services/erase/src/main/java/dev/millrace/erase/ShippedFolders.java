@@ -34,9 +34,10 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import java.util.zip.ZipInputStream;
 
-/// Lists the files inside the ZIP archives that were shipped with commands. An archive expires
-/// before the results of its jobs, so its files are saved as the archive's [SourceRecords].
-/// Thread-safe.
+/// Records which files are inside the ZIP archives of folders that were sent to workers with
+/// `--ship`, so that an erasure can find the jobs that read a copy of an erased file. An archive
+/// expires before the results of its jobs, so the sizes and digests of its files are saved in the
+/// catalog as the archive's [SourceRecords]. Thread-safe.
 public record ShippedFolders(Catalog catalog, ContentStore content) {
   /// Stores the missing records. Call it before shipped files expire.
   public void note() {

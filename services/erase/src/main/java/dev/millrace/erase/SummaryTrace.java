@@ -24,9 +24,10 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Finds the summaries that `analyse` stores in the folders above its recordings' results: the
-/// totals in `report.json`, and `cohort.csv`. No job produces these files, so they are traced by
-/// the recordings that they list.
+/// One step of an erasure's search. It finds the summaries that mention an erased recording.
+/// `analyse` stores summaries in the folders above its recordings' results: the totals in
+/// `report.json`, and `cohort.csv`. No job produces these files, so they are traced by the
+/// recordings that they list.
 record SummaryTrace(UncheckedVersionLookup versions, ContentStore content, TraceResults results) {
   private static final String COHORT = "cohort.csv";
   private static final int MAX_BYTES = (int) (32 * ByteUnits.MIB);
@@ -71,7 +72,7 @@ record SummaryTrace(UncheckedVersionLookup versions, ContentStore content, Trace
 
   /// Traces one summary, which lists recordings under the names that they had when it was stored.
   ///
-  /// @param traced every name that a traced report has had
+  /// @param traced every name that a report related to the erased files has had
   private void examine(StoredVersion summary, Map<String, KeyScope> traced) {
     Catalog catalog = versions.catalog();
     KeyScope first =

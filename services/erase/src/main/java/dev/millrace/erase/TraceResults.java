@@ -21,11 +21,18 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/// Everything that an [ErasureTrace] has found so far. A finding can only move to a closer group,
-/// which guarantees that the trace terminates. Not thread-safe.
+/// The versions and jobs that a [ErasureTrace] has found to be related to the files being erased.
+/// Each has a [Derivation], which says how closely it is related and why. A version is *spared* if
+/// the erasure must neither destroy it nor search further from it. A *gone* version is one that
+/// records mention but that may no longer exist.
+///
+/// A finding can only become more closely related, never less, which guarantees that the trace
+/// terminates. Not thread-safe.
 final class TraceResults {
   /// Identifies a job output. A version shares this identity with its copies, but not with an equal
   /// output for a different input.
+  ///
+  /// @param mark identifies the input from which a job with `--each` produced the output
   private record ProducedContent(
       ContentTag content, Optional<JobId> producer, Optional<Integer> mark) {
     static ProducedContent of(Source source) {
@@ -51,7 +58,8 @@ final class TraceResults {
   private final Map<ProducedContent, TracedVersion> outputs = new HashMap<>();
   private final Map<VersionId, KeyScope> spared = new HashMap<>();
 
-  /// The traced jobs, keyed by the id family of the versions that they write.
+  /// The traced jobs. The ids of all versions that one job writes have a common part
+  /// (`JobVersions.family`), which is the key.
   private final Map<Id128, TracedJob> jobs = new LinkedHashMap<>();
 
   /// The producers and contents of the found versions, including spared ones, that exist outside
@@ -121,7 +129,8 @@ final class TraceResults {
     }
   }
 
-  /// Whether a version was found that could be a copy of this one.
+  /// Returns whether a version with the same content and producer as `source` was found, which
+  /// could therefore be a copy of it.
   boolean hasTwin(Source source) {
     return present.contains(ProducedContent.of(source));
   }

@@ -10,15 +10,16 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/// A job that read a file covered by an erasure. The reason in each derivation is the name of such
-/// a file.
+/// A job that read a file covered by an erasure. Each `Derivation` says how closely something is
+/// related to the erased files, and its reason is the name of such a file.
 ///
 /// @param closest the closest derivation among the inputs. The job's logs and record may contain
 ///   data from any input
 /// @param whole the derivation of all inputs together
 /// @param outputs the derivations of the outputs by path, if the job writes one output per input
 ///   and also has unrelated inputs. Otherwise empty
-/// @param byMark the same outputs, by their [Source#mark]
+/// @param byMark the same outputs, keyed by the index of the input that each was made from
+///   ([Source#mark])
 record TracedJob(
     JobId id,
     ObjectKey outputKey,
@@ -37,8 +38,9 @@ record TracedJob(
   }
 
   /// Returns the derivation of one of the job's results. If the outputs have different derivations,
-  /// a copy without a mark can't be classified.
+  /// a copy without a `mark` can't be classified.
   ///
+  /// @param mark the index of the input that the version was made from, if it was recorded
   /// @param key supplies the key under which the version was originally stored
   Optional<Derivation> ofResult(VersionId version, Optional<Integer> mark, Supplier<String> key) {
     if (outputs.isEmpty()) {

@@ -13,8 +13,10 @@ import java.util.Optional;
 /// A version related to the files being erased, with everything needed to keep tracing from it
 /// after it has been destroyed.
 ///
-/// @param storage the version's [Marks#storage]
-/// @param lead how the version derives from those files. Stored records use this field name
+/// @param storage identifies the stored data, which the version shares with its copies; see
+///   `ErasureHashes.storage`
+/// @param lead how closely the version is related to those files, and why. The field can't be
+///   renamed, because stored records use this name
 record TracedVersion(
     BucketName bucket,
     ObjectKey key,
@@ -24,8 +26,9 @@ record TracedVersion(
     String storage,
     Optional<JobId> producer,
     Derivation lead) {
-  /// The key is the [Marks#name] of the erasure's target, `/`, and the version id. If the version
-  /// isn't destroyed, its record is kept so that a later erasure of the same target finds it.
+  /// The key is the hash of the erasure's target (`ErasureHashes.name`), `/`, and the version id.
+  /// If the version isn't destroyed, its record is kept so that a later erasure of the same target
+  /// finds it.
   static final Kind<TracedVersion> KIND =
       new Kind<>("erasure-version", TracedVersion.class, Kind.Access.NONE);
 
@@ -37,6 +40,8 @@ record TracedVersion(
     return KeyScope.of(bucket, key);
   }
 
+  /// Returns whether the version could equally come from another file, so that it is reported but
+  /// never destroyed.
   boolean untraced() {
     return lead.group() == DerivationDistance.UNTRACED;
   }

@@ -17,9 +17,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/// Finds copies of results whose inputs are unknown. They may belong to another person, so an
-/// erasure never destroys them. They may also come from the erased files, so the erasure is
-/// reported as incomplete.
+/// Finds copies of job results whose inputs are unknown, for example because the job's record is
+/// gone. Such a result may belong to another person, so an erasure never destroys it. It may also
+/// come from the erased files, so the erasure is reported as incomplete.
 final class UntracedResults {
   private static final int MAX_NAMED = 100;
 

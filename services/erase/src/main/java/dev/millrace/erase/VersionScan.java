@@ -19,7 +19,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// Makes one pass over all versions, and adds those that are related to the findings so far.
+/// One step of an erasure's search (`ErasureTrace`). It makes one pass over all stored versions,
+/// and adds to the findings those that were asked to be erased, or that are copies, results or work
+/// files of anything found so far. A `Derivation` says how closely a version is related to the
+/// erased files, and why.
 record VersionScan(
     Catalog catalog,
     MasterKeys keys,
@@ -92,7 +95,8 @@ record VersionScan(
         Source.of(version), () -> FormerNames.first(catalog, name, version.id()).path());
   }
 
-  /// Traces logs, kept pieces and the parts of uploads.
+  /// Traces job logs, the saved results of a job's individual tasks (kept pieces), and the parts of
+  /// uploads.
   private Optional<Derivation> asWorkFile(StoredVersion version) {
     if (version.bucket().equals(BucketName.UPLOADS)) {
       return new CopyTrace(results, classifier)

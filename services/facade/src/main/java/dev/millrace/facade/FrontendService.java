@@ -99,10 +99,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/// The layer that frontends call on behalf of users. It adds accounts, permission checks and the
-/// audit log to the engine, and wires up the features built on them. A standalone machine has one
-/// instance, and a cluster has one per gateway. The constructor starts no threads and reads
-/// nothing. Thread-safe.
+/// The layer that frontends (the HTTP API, the console, S3 and so on) call on behalf of users. It
+/// wraps the *engine*, which stores files and runs jobs without checking who is asking, with
+/// accounts, permission checks and the audit log. It also creates the features built on them, such
+/// as share links, rules and moves. Start with `as`, which returns one caller's view of the store.
+///
+/// A standalone machine has one instance, and a cluster has one per gateway. The constructor starts
+/// no threads and reads nothing. Thread-safe.
 public final class FrontendService implements Access, AutoCloseable {
   /// The dependencies of the service, which doesn't close any of them.
   ///
@@ -380,7 +383,8 @@ public final class FrontendService implements Access, AutoCloseable {
     return accounts.authenticateInBackground(token, address, confidential);
   }
 
-  /// Runs the duties that advance rules, finish moves and review analyses.
+  /// Starts the background tasks that advance automation rules, finish stalled moves and review
+  /// analyses.
   public Registration runRules() {
     return Registration.of(
         rules.start(),
@@ -438,8 +442,9 @@ public final class FrontendService implements Access, AutoCloseable {
     return s3;
   }
 
-  /// Sets the action that replaces the home's administrator token when all credentials are revoked.
-  /// A cluster needs none, because its token changes with the master key.
+  /// Sets the action that replaces the administrator token in the node's data directory when all
+  /// credentials are revoked. A cluster doesn't need this, because its token changes with the
+  /// master key.
   public void homeTokenIsReplacedBy(Runnable replace) {
     replaceHomeToken = replace;
   }
@@ -453,7 +458,7 @@ public final class FrontendService implements Access, AutoCloseable {
     s3.setPolicyDialect(dialect);
   }
 
-  /// Sets the URL that is shown with access keys.
+  /// Sets the S3 endpoint URL that is shown to users together with their access keys.
   public void s3IsAt(URI endpoint) {
     s3Endpoint = endpoint.toString();
   }

@@ -27,7 +27,7 @@ public final class RestoredAccess {
   private final Catalog restored;
   private final List<Kind<?>> kinds;
 
-  /// @param kinds every kind of record
+  /// @param kinds every kind (type) of record that the catalog can hold
   public RestoredAccess(Catalog restored, List<Kind<?>> kinds) {
     this.restored = restored;
     this.kinds = List.copyOf(kinds);

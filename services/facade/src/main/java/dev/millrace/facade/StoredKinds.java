@@ -27,8 +27,9 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/// Lists every kind of general record, for code that handles records according to their declared
-/// properties. The build fails if a kind is missing here.
+/// Lists every kind (type) of record that features store in the catalog. Code such as backup
+/// restoration uses this list to treat records according to the properties that their `Kind`
+/// declares. The build fails if a kind is missing here.
 public final class StoredKinds {
   private StoredKinds() {}
 
@@ -60,8 +61,9 @@ public final class StoredKinds {
         .toList();
   }
 
-  /// Returns the kinds that grant access through a secret, or that belong to such a record. A new
-  /// kind that grants access counts as a credential unless it is excluded here.
+  /// Returns the kinds of record that grant access through a secret, such as tokens, and the kinds
+  /// that belong to such a record. A new kind that grants access counts as a credential unless it
+  /// is excluded here.
   static List<Kind<?>> credentials() {
     Set<String> withoutSecret =
         Set.of(

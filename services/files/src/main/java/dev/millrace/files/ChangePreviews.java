@@ -34,7 +34,10 @@ import java.util.function.Predicate;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
-/// The handlers of [PreviewOperations]. Thread-safe.
+/// Handles [PreviewOperations], which let a client show what a change would do before making it. A
+/// *forecast* lists the consequences of copying or restoring files, or of storing job results: for
+/// example, who would gain access. A *cutoff* is the catalog's current sequence number, with which
+/// the client can later ask which files have changed since the preview. Thread-safe.
 public final class ChangePreviews {
   /// Concurrent lookups share a round trip to the catalog.
   private static final int CONCURRENT_LOOKUPS = 32;
@@ -105,7 +108,8 @@ public final class ChangePreviews {
     if (!rights.may(caller, Right.WRITE, target.bucket(), target.path())) {
       return new Forecast(List.of());
     }
-    // Otherwise the response would reveal who can read a source that the caller can't.
+    // Use the sources only if the caller can read them all. Otherwise the response would reveal who
+    // can read a source that the caller can't.
     boolean readable =
         limited(request.sources())
             .allMatch(it -> rights.may(caller, Right.READ, it.bucket(), it.path()));
@@ -130,13 +134,15 @@ public final class ChangePreviews {
             clock,
             undoneMillis,
             (what, text) -> entries.add(new Foreseen(what, text))));
-    // A job result has no grants, so its owner would count as a new reader.
+    // Don't report the caller as a new reader. That could happen when the source is the caller's
+    // own job result, which has no grants.
     entries.remove(new Foreseen(ChangePlan.Consequence.GAINS, caller.name()));
     entries.removeIf(it -> caller.limit().isPresent() && it.consequence().concernsAccess());
     return new Forecast(List.copyOf(entries));
   }
 
-  /// Only a caller who may make the change learns who would gain access.
+  /// Returns whether the caller may copy or undelete this file. Only a caller who may make the
+  /// change learns who would gain access.
   private boolean permitted(Caller caller, BucketName bucket, Arrival file) {
     ObjectRef source = file.source().orElse(ObjectRef.current(bucket, file.key()));
     return rights.may(caller, Right.READ, source.bucket(), source.key().value())

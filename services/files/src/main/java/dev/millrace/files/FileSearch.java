@@ -29,9 +29,13 @@ import java.util.concurrent.CompletionException;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/// Runs one step of [FindOperations#FIND]. It walks listings made with the caller's permissions,
-/// which never read a key that the caller can't see. Other users' file names therefore affect
-/// neither the matches nor the duration. Not thread-safe.
+/// Searches for files by name ([FindOperations#FIND]). One instance serves one request, or *step*:
+/// it searches for a short time, and returns its matches with a position from which the next
+/// request continues.
+///
+/// The search uses listings made with the caller's permissions, which never read a key that the
+/// caller can't see. Other users' file names therefore affect neither the matches nor the duration.
+/// Not thread-safe.
 public final class FileSearch {
   /// The time after which a step returns its matches so far, so that a page can display them.
   private static final Duration STEP = Duration.ofMillis(400);
@@ -121,7 +125,7 @@ public final class FileSearch {
       for (Listed entry : page.entries()) {
         // Long patterns over long names can make one page take longer than a step.
         if (matches.size() >= limit || clock.nanoTime() - pageNanos > STEP.toNanos()) {
-          // No read outlives the call, after which the catalog may be closed.
+          // Wait for the read-ahead, because the catalog may be closed once this call has returned.
           next.ifPresent(FileSearch::await);
           return false;
         }

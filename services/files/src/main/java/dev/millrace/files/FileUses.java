@@ -25,8 +25,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// Implements [UseOperations], which report the links and analyses that depend on files.
-/// Thread-safe.
+/// Handles [UseOperations], which report the share links and analyses that depend on a file or
+/// folder. Thread-safe.
 public final class FileUses {
   private static final int MAX_PATHS = 10_000;
 

@@ -20,7 +20,10 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Determines which of a folder's delete markers belong to its most recent deletion. Thread-safe.
+/// Works out when a folder was last deleted, so that restoring the folder brings back only the
+/// files deleted with it, and not files deleted earlier. A deletion is the period in which its
+/// delete markers were created. Clients can report that period; otherwise it is inferred from the
+/// markers' times. Thread-safe.
 public final class FolderDeletions implements MoveParticipant {
   /// The last deletion of each folder, keyed by `BUCKET/PREFIX`.
   private static final Kind<Period> KIND =
@@ -64,8 +67,9 @@ public final class FolderDeletions implements MoveParticipant {
         .orElseGet(() -> new Period(afterLastPause(folder, toMillis), toMillis));
   }
 
-  /// Returns when the last unbroken run of deletes began. Times are grouped into slots of one pause
-  /// each, so that memory use doesn't grow with the number of files.
+  /// Returns when the last unbroken series of deletes began, that is, the first delete after the
+  /// last pause longer than `PAUSE_MILLIS`. Times are grouped into slots of that length, so that
+  /// memory use doesn't grow with the number of files.
   private long afterLastPause(KeyScope folder, long toMillis) {
     Map<Long, LongSummaryStatistics> slots =
         markers(folder)
@@ -90,7 +94,7 @@ public final class FolderDeletions implements MoveParticipant {
         .filter(it -> it.current() && it.deleteMarker());
   }
 
-  /// Forgets the deletions of a folder, and of those in it.
+  /// Deletes the recorded deletion periods of a folder and its subfolders.
   public void forget(KeyScope folder) {
     if (folder.folder()) {
       records.stream(KIND, folder.toString())

@@ -46,8 +46,11 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
 
-/// Implements the [HistoryOperations] that are used to plan a restore. Thread-safe. See
-/// `docs/design/files.md`.
+/// Handles the [HistoryOperations] that a client uses to plan restoring files to an earlier point
+/// in time. They report where files have been moved since then, and what restoring them would
+/// cause. They also report *gaps*: periods in a key's history whose versions have been destroyed,
+/// so that the file's state at that time is unknown. A *whole* move is one that transferred all of
+/// a key's versions. Thread-safe. See `docs/design/files.md`.
 public final class NameHistories {
   /// Concurrent lookups share a round trip to the catalog.
   private static final int AT_ONCE = 32;
@@ -126,6 +129,9 @@ public final class NameHistories {
             .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue)));
   }
 
+  /// Describes what has happened to the key `name` since the time `millis`: moves to and from it,
+  /// and gaps in its history.
+  ///
   /// @param recordedMillis the time since which the catalog has recorded gaps in histories
   private Past past(Caller caller, KeyScope name, long millis, long recordedMillis) {
     List<Listed> history = history(name);
@@ -176,8 +182,11 @@ public final class NameHistories {
         formerNames, departure(caller, name, history, millis), gaps, renamedFrom, misdated);
   }
 
-  /// Describes where the file that had a name at a given time has moved. A whole move takes all
-  /// entries of a key, so the first such move after that time took everything that existed then.
+  /// Describes where the file that was called `name` at the time `millis` has moved. A whole move
+  /// takes all versions of a key, so the first such move after that time took everything that
+  /// existed then.
+  ///
+  /// @param present the versions that are now stored under `name`, newest first
   private Optional<Departure> departure(
       Caller caller, KeyScope name, List<Listed> present, long millis) {
     Optional<MoveRecord> move =
@@ -226,8 +235,9 @@ public final class NameHistories {
     return IdSource.millis(id.value()) <= millis;
   }
 
-  /// Returns the gaps that may extend past a given time. A gap ends before the entry that records
-  /// it, so only later entries need to be checked.
+  /// Returns the gaps that may extend past a given time, by version id. A gap is recorded under the
+  /// id of the version that follows it, so only versions created after that time need to be
+  /// checked.
   private Map<String, HistoryGap> gaps(List<Listed> history, long millis) {
     Map<String, HistoryGap> gaps = new HashMap<>();
     history.stream()

@@ -40,8 +40,10 @@ import java.util.Optional;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
-/// Implements [TrashOperations]. [KeyHistory#trash] defines which versions are in the trash.
-/// Thread-safe.
+/// Handles [TrashOperations]. The trash consists of deleted files whose versions still exist, as
+/// defined by [KeyHistory#trash]. This class suspends share links when their files are deleted,
+/// resumes them when the files are restored, and *purges* the trash by destroying its versions
+/// permanently. Thread-safe.
 public final class Trash {
   private static final int BATCH_KEYS = 500;
   private static final int AT_ONCE = 16;
@@ -101,8 +103,8 @@ public final class Trash {
     return new LinkCount(links.count(working));
   }
 
-  /// Resumes suspended links. Restoring the last file of a folder completes the folder, so links to
-  /// a file's parent folders are included.
+  /// Resumes the suspended links to restored files. Links to their parent folders are included,
+  /// because restoring one file may complete the restore of its folder.
   private LinkCount resume(Caller caller, Paths paths) {
     List<KeyScope> scopes =
         FileUses.scopes(paths).stream()

@@ -27,8 +27,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Implements [HistoryOperations#AUTHORS] by searching the audit log. Entries are matched by
-/// version id, which doesn't change when a file is moved. Thread-safe. See decision 187.
+/// Finds out who created file versions and delete markers ([HistoryOperations#AUTHORS]) by
+/// searching the audit log. Audit entries are matched by version id, which doesn't change when a
+/// file is moved. Thread-safe. See decision 187.
 public record VersionAuthors(Catalog catalog, PermissionCheck rights, Audit audit) {
   private static final String BY_LINK = "link-upload";
 
@@ -94,8 +95,8 @@ public record VersionAuthors(Catalog catalog, PermissionCheck rights, Audit audi
     };
   }
 
-  /// Finds who created a delete marker. For a move, the audit entry names the version below the
-  /// marker.
+  /// Finds who created a delete marker. If the marker was left by a move, the audit entry has the
+  /// id of the preceding version instead of the marker's, so both ids are tried.
   private Optional<String> deleter(DeleteMarker marker, AuditSearch log) {
     String key = marker.key().value();
     var below =

@@ -26,9 +26,10 @@ import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Predicts the consequences of restoring or removing files in one bucket: what will expire, what
-/// will be locked, and who gains access. It doesn't check permissions or change anything. Not
-/// thread-safe.
+/// Predicts the consequences of copying, restoring or removing files in one bucket: what will
+/// expire, what will be locked, and who gains access. Each method describes one planned change, and
+/// reports its consequences to the callback given to the constructor. This class doesn't check
+/// permissions or change anything. Not thread-safe.
 public final class WriteForecast {
   private final Catalog catalog;
   private final BucketName bucket;
@@ -45,7 +46,8 @@ public final class WriteForecast {
     this(catalog, bucket, clock, Optional.empty(), plan);
   }
 
-  /// @param undoneMillis when undoing a deletion, its time. Only newer links count as new access
+  /// @param undoneMillis if a deletion is being undone, the time of that deletion. Only share links
+  ///   created after it count as new access
   WriteForecast(
       Catalog catalog,
       Bucket bucket,
@@ -82,14 +84,16 @@ public final class WriteForecast {
     }
   }
 
-  /// Adds the consequences of copying a version. Links and people that can already read the source
-  /// gain nothing, but a link doesn't serve earlier versions, so restoring one does expose it.
+  /// Adds the consequences of copying a version. Share links and people that can already read the
+  /// source gain nothing. The exception is a copy of an earlier version: a link serves only the
+  /// current version, so restoring an earlier one does expose it.
   void copy(ObjectRef source, ObjectKey key) {
     KeyScope name = KeyScope.of(bucket, key);
     KeyScope origin = KeyScope.of(source.bucket(), source.key());
     var versions = new UncheckedVersionLookup(catalog);
     if (retention.hasRules()) {
-      // A copy outlives an original that is subject to the same rules, so its expiry is no loss.
+      // Don't warn that a copy in the source's own folder will expire: the same rules apply to
+      // both, and the copy outlives the original.
       boolean beside = KeyPaths.parent(name.toString()).equals(KeyPaths.parent(origin.toString()));
       versions
           .find(source)

@@ -35,8 +35,8 @@ final class CopyIds {
     return copy.value().low() >>> CHECK_BITS;
   }
 
-  /// Returns the fingerprint of a source version. A null version keeps its id when it is replaced,
-  /// so the id alone isn't enough.
+  /// Returns the fingerprint of a source version. The version id alone isn't enough, because an
+  /// unversioned object (an S3 "null" version) keeps its id when it is replaced.
   static long fingerprint(ListedVersion version) {
     String id = version.id().isEmpty() ? "null" : version.id();
     return hash(

@@ -19,8 +19,8 @@ final class EncodedWords {
 
   private EncodedWords() {}
 
-  /// Decodes a header value. A value that no server would have encoded isn't treated as encoded
-  /// words.
+  /// Decodes a header value. A value that only looks like encoded words, but that no server would
+  /// have needed to encode, is left as it is.
   static String decode(String value) {
     return decoded(value)
         .filter(text -> text.chars().anyMatch(c -> c > '~') && HeaderText.valid("name", text))

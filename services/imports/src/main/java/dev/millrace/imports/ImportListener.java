@@ -6,7 +6,7 @@ import java.util.Optional;
 
 /// Receives an import's progress and results. It may be called from any thread.
 public interface ImportListener {
-  /// The counters for versions and delete markers that aren't copied.
+  /// The counters for versions and delete markers that didn't need to be copied.
   enum Count {
     /// An earlier run imported the version.
     PRESENT,
@@ -25,8 +25,8 @@ public interface ImportListener {
   /// @param copy absent for a delete marker, and in a dry run
   void imported(ListedVersion version, Optional<ObjectInfo> copy);
 
-  /// Runs the work for one key, and returns whether it succeeded. A failure that affects all other
-  /// keys too is thrown.
+  /// Runs the work for one key, and returns whether it succeeded. A failure that would also affect
+  /// all other keys is thrown instead.
   boolean attempt(String name, Runnable work);
 
   /// A key or a setting is not the same on both sides.

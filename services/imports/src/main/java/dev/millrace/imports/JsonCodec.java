@@ -6,7 +6,7 @@ import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
 
-/// Writes the items of a long sort as JSON.
+/// Serializes items as JSON, for an [ExternalSort] that spills them to temporary files.
 record JsonCodec<T>(Class<T> type) implements ExternalSort.Codec<T> {
   @Override
   public void write(T item, DataOutput out) throws IOException {

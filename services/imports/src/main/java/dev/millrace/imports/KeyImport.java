@@ -25,7 +25,8 @@ import java.util.Iterator;
 import java.util.Map;
 import java.util.Optional;
 
-/// Makes one key's history match the source's, or reports how it differs. Not thread-safe.
+/// Makes one key's version history in Millrace match that on the source S3 server, or reports how
+/// it differs. [VersionHistoryDiff] works out the steps. Not thread-safe.
 final class KeyImport implements AutoCloseable {
   private final ImportRun run;
   private final SourceBucket source;

@@ -27,7 +27,8 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipException;
 import java.util.zip.ZipFile;
 
-/// The contents of the ZIP file that `mc admin cluster iam export` creates.
+/// The users, groups, policies and service accounts in the ZIP file that MinIO's `mc admin cluster
+/// iam export` creates.
 ///
 /// @param leftOut messages that tell the user which parts of the archive aren't imported
 public record MinioArchive(
@@ -158,8 +159,9 @@ public record MinioArchive(
       return Set.of("enabled", "on").contains(holder.path("status").asText());
     }
 
-    /// Returns a table's names. Those that are valid in Millrace come first, so that no adapted
-    /// name takes their place.
+    /// Returns the keys of a JSON object, such as the user names. Names that are already valid in
+    /// Millrace come first. The import has to change the other names, and this order keeps a
+    /// changed name from taking the place of a valid one.
     private static Stream<String> names(JsonNode table) {
       return table
           .propertyStream()
@@ -169,7 +171,8 @@ public record MinioArchive(
                   .thenComparing(Comparator.naturalOrder()));
     }
 
-    /// Reads a table that must exist, because an archive that lacks one might lack a `Deny`.
+    /// Reads a JSON file that the archive must contain. An archive that lacks one of these might be
+    /// missing a `Deny` rule.
     private JsonNode required(String name) throws IOException {
       return entry(name).orElseThrow(() -> new ZipException(name + " is missing"));
     }

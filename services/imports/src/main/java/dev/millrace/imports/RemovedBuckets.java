@@ -33,7 +33,7 @@ public final class RemovedBuckets {
     }
   }
 
-  /// Returns the source URL of a bucket's first imported version.
+  /// Returns the URL of the source bucket from which this bucket's first imported version came.
   private static Optional<String> source(ImportRun run, BucketName bucket) {
     return run.stored(bucket, "")
         .filter(copy -> CopyIds.isImported(copy.version()))

@@ -34,8 +34,8 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
-/// Reads the settings of a source bucket, and reports those that Millrace can't import. Not
-/// thread-safe.
+/// Reads the settings of a bucket on the S3 server that is being imported, and reports those that
+/// Millrace can't import. Not thread-safe.
 final class SettingsReader {
   private final SourceBucket source;
   private final Set<BucketSetting> unknown = EnumSet.noneOf(BucketSetting.class);

@@ -11,8 +11,8 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.util.Map;
 
-/// Streams the content of a source version, and resumes at the same offset after a broken
-/// connection. Not thread-safe.
+/// Streams the content of a version from the S3 server that is being imported, and resumes at the
+/// same offset after a broken connection. Not thread-safe.
 final class SourceBody extends BlockInput {
   private final S3Client server;
   private final Request request;
@@ -61,7 +61,8 @@ final class SourceBody extends BlockInput {
     } catch (IOException e) {
       close();
       broken = true;
-      // The server does respond, so other versions may be readable.
+      // Report this as a problem with this version only. The server does respond, so other versions
+      // may be readable.
       throw new MillraceException(
           ErrorCode.BAD_INPUT,
           "every download from the source stops at byte %s: repair or remove this version there"

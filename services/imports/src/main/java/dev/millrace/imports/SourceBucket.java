@@ -18,7 +18,9 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
-/// A bucket on the source server, as far as the access key may read it. Thread-safe.
+/// Reads the settings, tags and object locks of a bucket on the S3 server that is being imported.
+/// Anything that the access key isn't allowed to read is reported as omitted, instead of failing
+/// the import. Thread-safe.
 final class SourceBucket {
   private final S3Client server;
   private final String name;

@@ -12,7 +12,8 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Finds out how the source has computed an ETag.
+/// Works out how the source S3 server computed a version's ETag, so that an import can recompute it
+/// to verify the copy.
 final class SourceEtags {
   private static final Pattern MD5 = Pattern.compile("\\p{XDigit}{32}(?:-([1-9][0-9]{0,4}))?");
 

@@ -11,8 +11,8 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The versions and delete markers of one key of the source. Long histories are kept in temporary
-/// files. Not thread-safe.
+/// The versions and delete markers of one key on the S3 server that is being imported. Long
+/// histories are kept in temporary files. Not thread-safe.
 final class SourceKey implements AutoCloseable {
   private record Numbered(long number, ListedVersion version) {}
 

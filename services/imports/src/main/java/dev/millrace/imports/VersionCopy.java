@@ -26,7 +26,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// Copies and verifies the content of one version.
+/// Copies the content of one version from the source S3 server into Millrace, and verifies it. If
+/// its ETag can be recomputed, that is the check. Otherwise, the version is downloaded twice and
+/// the two MD5s are compared.
 ///
 /// @param id the id for the copy
 record VersionCopy(
@@ -56,7 +58,7 @@ record VersionCopy(
           return readAgain(
               md5(new VerifiedBody(body, version.sizeBytes(), etag.get(), _ -> {})), tags, lock);
         } catch (MillraceException e) {
-          // The ETag of encrypted bytes may only look like an MD5.
+          // With server-side encryption, the ETag may look like an MD5 without being one.
           if (e.code() != ErrorCode.DIGEST_MISMATCH
               || !body.headers().containsKey("x-amz-server-side-encryption")) {
             throw e;

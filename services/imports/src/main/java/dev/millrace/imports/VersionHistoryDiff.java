@@ -11,16 +11,17 @@ import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Compares the versions of one key at the source and in Millrace. Long histories are kept in
-/// temporary files. Not thread-safe.
+/// Compares the versions of one key on the source S3 server with their imported copies in Millrace
+/// (the target), and works out the steps that make them match. Long histories are kept in temporary
+/// files. Not thread-safe.
 ///
 /// The oldest source versions whose copies are already in the right order stay in place. Each later
-/// version is copied, or its existing copy is promoted, so the last step makes the correct version
-/// current.
+/// version is copied, or its existing copy is promoted to be the newest version, so the last step
+/// makes the correct version current.
 ///
 /// A delete marker that wasn't imported can stand in for a source marker at the same position. This
 /// is needed because the same lifecycle rule adds markers on both sides, and because markers
-/// imported by release 0.2 have no origin.
+/// imported by release 0.2 don't record their origin.
 final class VersionHistoryDiff implements AutoCloseable {
   /// A source version or delete marker, and its state in Millrace.
   ///
@@ -35,8 +36,10 @@ final class VersionHistoryDiff implements AutoCloseable {
   ///   copy
   record Surplus(HistoryEntry copy, boolean superseded) {}
 
-  /// @param depth 0 for the current version
-  /// @param standIns the number of delete markers directly above it that were not imported
+  /// An imported version in Millrace, with its position in the key's history.
+  ///
+  /// @param depth the number of newer entries, which is 0 for the current version
+  /// @param standIns the number of delete markers directly after it that were not imported
   record Copy(HistoryEntry entry, long depth, long standIns) {}
 
   /// A version of the source, with its newest readable copy.

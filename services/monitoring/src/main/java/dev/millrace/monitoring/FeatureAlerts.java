@@ -16,9 +16,9 @@ import java.util.function.UnaryOperator;
 public final class FeatureAlerts {
   private FeatureAlerts() {}
 
-  /// Returns a function that adds these alerts to the ones that `rules` produces. While the catalog
-  /// is unavailable, previously reported alerts are kept, so that the other alerts can still be
-  /// sent.
+  /// Returns a function that adds these alerts to the ones that `rules` produces. Both functions
+  /// take the previously reported alerts and return the current ones. While the catalog is
+  /// unavailable, previously reported alerts are kept, so that the other alerts can still be sent.
   public static UnaryOperator<Map<String, String>> and(
       Catalog catalog, UnaryOperator<Map<String, String>> rules) {
     return told -> {

@@ -15,8 +15,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 
-/// The parsed actions of one Delta commit or checkpoint. The JSON is streamed, because a tree would
-/// need many times as much memory.
+/// The parsed actions of one commit or checkpoint in a Delta Lake table's transaction log. The JSON
+/// is streamed, because a tree would need many times as much memory.
 final class DeltaActions {
   private static final JsonFactory JSON = new JsonFactory();
 

@@ -27,8 +27,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 
-/// Reads the commits and checkpoints of Delta logs, without checking permissions. Thread-safe. See
-/// decision 220.
+/// Reads the commits and checkpoints of Delta Lake transaction logs, without checking permissions.
+/// Thread-safe. See decision 220.
 public final class DeltaLogReader {
   private static final long MAX_JSON_BYTES = 32 * ByteUnits.MIB;
   private static final int CACHED_FILES = 50_000;
@@ -38,8 +38,9 @@ public final class DeltaLogReader {
   private final UncheckedVersionLookup versions;
   private final Millrace backend;
 
-  /// Caches the settings of each log file. The protocol is usually in the oldest commit, so without
-  /// the cache every lookup would read all commits.
+  /// Caches, for each log file, whether Millrace supports the table settings (protocol and
+  /// metadata) in it. The protocol is usually in the oldest commit, so without the cache every
+  /// lookup would read all commits.
   private final LruMap<VersionId, Map<DeltaActions.Setting, Boolean>> settings =
       new LruMap<>(CACHED_FILES);
 

@@ -24,8 +24,9 @@ import java.util.function.BinaryOperator;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/// Looks up individual files in the logs of a bucket's Delta tables, for queries that don't receive
-/// the log themselves. It checks no permissions. Thread-safe. See `docs/design/programs.md`.
+/// Determines whether individual Parquet files are current parts of a Delta Lake table, by looking
+/// them up in the table's transaction log. This is for SQL queries that don't receive the log as an
+/// input. It checks no permissions. Thread-safe. See `docs/design/programs.md`.
 public record DeltaTables(
     UncheckedVersionLookup versions, DeltaLogReader reader, BucketName bucket) {
   /// A data file's state according to its table's log. If one commit has two actions for a file,
@@ -51,7 +52,7 @@ public record DeltaTables(
       return reason;
     }
 
-    /// The reason with a remedy, for a file that is neither live nor absent.
+    /// Returns the reason together with a remedy, for a file that is neither live nor absent.
     public String refusal() {
       return reason + ": read the table with Spark (docs/spark.md)";
     }
@@ -171,7 +172,7 @@ public record DeltaTables(
     return file.key().value();
   }
 
-  /// Reports each data file that a new log file adds or removes.
+  /// Passes each data file that a new log file adds or removes to `actions`.
   ///
   /// @return false if other data files may be affected too
   public boolean changes(ObjectKey logFile, BiConsumer<String, State> actions) {

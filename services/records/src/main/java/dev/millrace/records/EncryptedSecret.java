@@ -9,13 +9,15 @@ import dev.millrace.wire.crypto.MasterKeys;
 import java.util.Arrays;
 import java.util.Base64;
 
-/// A short secret that is stored in a record, encrypted with its own data key.
+/// A short secret that is stored in a catalog record, encrypted with its own data key.
 ///
-/// @param wrappedKey the wrapped data key. Like the ciphertext in `sealed`, it is in Base64
+/// @param masterKey the number of the master key that wraps the data key
+/// @param wrappedKey the wrapped data key, in Base64
+/// @param sealed the encrypted secret, in Base64
 public record EncryptedSecret(int masterKey, String wrappedKey, String sealed) {
   private static final int TAG_BYTES = EncryptedChunk.ENCRYPTED_FRAME_BYTES - Limits.FRAME_BYTES;
 
-  /// Encrypts a secret, whose length must be between one byte and one frame.
+  /// Encrypts a secret, whose length must be between one byte and 128 KiB (one encryption frame).
   public static EncryptedSecret of(byte[] secret, MasterKeys keys) {
     WrappedKey key = keys.newDataKey();
     byte[] bytes = Arrays.copyOf(secret, secret.length + TAG_BYTES);

@@ -14,8 +14,8 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 
-/// The registry of the record kinds that can be exported. Each is exported through a view that
-/// contains no secrets. Thread-safe.
+/// The registry of the catalog record kinds that administrators can export. Each is exported
+/// through a view that contains no secrets. Thread-safe.
 public final class Exports {
   private static final int PAGE_RECORDS = 100;
 

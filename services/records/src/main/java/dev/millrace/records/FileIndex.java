@@ -18,13 +18,16 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
-/// A secondary index from a file's name or content to the records of one kind that refer to that
-/// file. Thread-safe.
+/// A secondary index from a file's name or content to the catalog records of one kind that refer to
+/// that file. Thread-safe.
 ///
 /// An entry's key is a search term followed by a hash of the record's key. Each hit is checked
-/// against its record, so stale entries are harmless. Release 0.2 wrote no entries, so the first
-/// search under format 9 builds the index. Until then, every search reads all records.
+/// against its record, so stale entries are harmless. Release 0.2 wrote no entries, so the index is
+/// built by the first search after the store has been upgraded to data format 9. Until then, every
+/// search reads all records.
 ///
+/// @param kind the kind of the indexed records
+/// @param entries the kind under which the index entries are stored
 /// @param terms returns a record's search terms, created by [#term]
 /// @param completed fills in the fields that a record from release 0.2 needs for its terms
 public record FileIndex<T extends Record>(
@@ -56,7 +59,7 @@ public record FileIndex<T extends Record>(
     return scope.folder() ? scope.toString() : term(scope);
   }
 
-  /// Whether a search within the scope may find something. It parses no JSON.
+  /// A cheap test of whether a search within the scope may find something. It parses no JSON.
   public static boolean mayFind(
       Records records, Kind<?> kind, Kind<Entry> entries, KeyScope scope) {
     return records.any(entries, BUILT)
@@ -110,8 +113,8 @@ public record FileIndex<T extends Record>(
         .toList();
   }
 
-  /// Finds records by terms that have always been indexed, so it needn't build the index. The
-  /// stream reads records lazily, and ends after `mostEntries` index entries.
+  /// Finds records by terms that every release has indexed, so the index needn't be built first.
+  /// The stream reads records lazily, and ends after `mostEntries` index entries.
   public Stream<Row<T>> first(List<String> beginnings, int mostEntries) {
     return beginnings.stream()
         .flatMap(beginning -> records.stream(entries, beginning))

@@ -9,13 +9,15 @@ import dev.millrace.model.catalog.StoredRecord;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/// Describes one kind of general record in the catalog, and builds the changes to its records. A
-/// record is stored as JSON, so a field that is added later must be optional (see [Operation]), and
-/// the names of fields and enum constants must never change. `StoredKinds` lists every kind, and
-/// `GoldenRecordsTest` has a sample record of each.
+/// Describes one kind of record in the catalog's general-purpose record store, such as accounts or
+/// rules, and builds the changes to its records. A record is stored as JSON, so a field that is
+/// added later must be optional (see [Operation]), and the names of fields and enum constants must
+/// never change. `StoredKinds` lists every kind, and `GoldenRecordsTest` has a sample record of
+/// each.
 ///
 /// @param name stored with every record, so it must never change
-/// @param format the format version that must be in force before a record is written; 0 for any
+/// @param format the data format version to which the cluster must have been upgraded before a
+///   record is written; 0 for any
 public record Kind<T extends Record>(String name, Class<T> type, Access access, int format) {
   /// How a kind's records relate to access control. This decides what happens to them when an
   /// earlier catalog is restored.
@@ -38,8 +40,8 @@ public record Kind<T extends Record>(String name, Class<T> type, Access access, 
     this(name, type, access, 0);
   }
 
-  /// Returns a copy for a kind that nodes with an older format must not ignore. [Records] rejects
-  /// writes to it with UNSUPPORTED until this format is in force.
+  /// Returns a copy for a kind that older nodes must not ignore. [Records] rejects writes to it
+  /// with UNSUPPORTED until the cluster has been upgraded to the data format `first`.
   public Kind<T> since(int first) {
     return new Kind<>(name, type, access, first);
   }

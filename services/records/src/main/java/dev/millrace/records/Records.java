@@ -18,11 +18,13 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/// Reads and changes typed records. Reads are linearizable. Thread-safe. See decision 39.
+/// Reads and changes the typed records that services keep in the catalog, such as accounts and
+/// rules. Each `Kind` of record is a separate key space. Reads are linearizable. Thread-safe. See
+/// decision 39.
 public final class Records {
   private final Catalog catalog;
 
-  /// The highest format that is known to be in force.
+  /// The highest data format version that the cluster is known to have been upgraded to.
   private final AtomicInteger knownFormat = new AtomicInteger(FeatureFormat.RECORDS);
 
   public Records(Catalog catalog) {
@@ -63,8 +65,8 @@ public final class Records {
         .isEmpty();
   }
 
-  /// Fails with UNSUPPORTED until a feature format is in force. Call it before writing a field that
-  /// older nodes must not ignore. For a whole kind use [Kind#since].
+  /// Fails with UNSUPPORTED unless the cluster has been upgraded to this data format version. Call
+  /// it before writing a field that older nodes must not ignore. For a whole kind use [Kind#since].
   public void requireFormat(int format) {
     if (format <= knownFormat.get()) {
       return;
@@ -84,7 +86,8 @@ public final class Records {
     return Failures.tolerating(ErrorCode.UNSUPPORTED, () -> requireFormat(format));
   }
 
-  /// Returns a failure as it may be stored now. Its code and details need feature format 13.
+  /// Returns the failure in a form that may be stored. Before data format 13, its error code and
+  /// details are removed.
   public ErrorMessage storable(ErrorMessage failure) {
     return failure.info().isEmpty() || inForce(FeatureFormat.RELEASE_07)
         ? failure

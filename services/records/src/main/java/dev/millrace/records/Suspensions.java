@@ -13,8 +13,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// Tracks the records whose access a restore has disabled, with their earlier values, so that the
-/// change can be undone.
+/// After a store is restored from a backup, records that grant access are disabled, because they
+/// may have been revoked since. This class remembers their earlier values, so that they can be
+/// re-enabled.
 public final class Suspensions {
 
   /// A suspension is keyed by `KIND/KEY`. It is written together with its record, so both have the
@@ -35,7 +36,8 @@ public final class Suspensions {
     this.records = new Records(catalog);
   }
 
-  /// Writes a record, and remembers its earlier value if the store is paused.
+  /// Writes the disabled form of a record. If the store is paused, as it is after a restore, also
+  /// remembers the earlier value.
   public <T extends Record> void suspend(
       Kind<T> kind, String key, T before, T suspended, String label) {
     var suspension = new Suspension(label, new String(RecordJson.bytes(before), UTF_8));

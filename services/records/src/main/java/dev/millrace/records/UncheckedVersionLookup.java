@@ -26,7 +26,8 @@ import java.util.stream.Stream;
 /// Looks up file versions without checking permissions. A missing bucket or key simply has no
 /// versions. Thread-safe.
 public record UncheckedVersionLookup(Catalog catalog) {
-  /// Most keys have few versions, and the rest of a page belongs to other keys.
+  /// The size of the first page of a listing. It is small because most keys have few versions, and
+  /// the rest of a page would belong to other keys.
   private static final int FIRST_PAGE_ENTRIES = 8;
 
   /// Returns a version, or nothing if it is missing or a delete marker.
@@ -65,10 +66,12 @@ public record UncheckedVersionLookup(Catalog catalog) {
         .allMatch(it -> it.key().value().endsWith("/") && it.sizeBytes() == 0);
   }
 
-  /// Whether a file was stored, moved here or put in the trash after a preview's cutoff. Folder
-  /// markers never count. Ask this after reading the version that you are about to act on.
+  /// Whether a file was stored, moved here or put in the trash after the user previewed an
+  /// operation. Folder markers never count. Call this after reading the version that you are about
+  /// to act on.
   ///
-  /// @param cutoff a [CatalogQuery.LastSequence]; absent if there was no preview
+  /// @param cutoff the [CatalogQuery.LastSequence] at the time of the preview; absent if there was
+  ///   none
   public boolean changedSince(KeyScope file, Optional<Long> cutoff) {
     if (cutoff.isEmpty() || file.path().isEmpty()) {
       return false;

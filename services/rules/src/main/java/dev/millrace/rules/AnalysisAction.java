@@ -37,7 +37,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// The rule action that analyses each recording in a separate job, as `analyse` does.
+/// The action of a rule (a folder automation) that analyses each recording in a separate job, as
+/// the `analyse` command does. A recording is a main file and its companion files, and its result
+/// is a folder with a report.
+///
+/// @param owner the account with whose permissions the jobs run
+/// @param template the settings of the analysis
 record AnalysisAction(
     RuleParts parts, StoredRule rule, RuleScope scope, Caller owner, Template template)
     implements RuleAction {
@@ -82,7 +87,8 @@ record AnalysisAction(
   @Override
   public void check() {
     TemplateRecords.requireFormat(parts.records(), template);
-    // The rest of the template was checked when it was read.
+    // Only the script needs checking here, because the rest of the template was checked when it was
+    // parsed.
     var _ = scriptVersions();
   }
 

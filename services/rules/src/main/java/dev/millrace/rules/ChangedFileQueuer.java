@@ -27,9 +27,10 @@ import java.util.function.BiConsumer;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
-/// Queues the files whose contents or outputs have changed. It reads the change feed, and falls
-/// back to a listing if the feed doesn't go back far enough. Queueing a file twice is harmless. Not
-/// thread-safe.
+/// The first stage of a rule (a folder automation). It queues the input files whose contents or
+/// outputs have changed, in the rule's ledger, which holds the state of each input file. It reads
+/// the bucket's change feed, and falls back to a listing if the feed doesn't go back far enough.
+/// Queueing a file twice is harmless. Not thread-safe.
 record ChangedFileQueuer(
     RuleParts parts,
     StoredRule rule,
@@ -60,6 +61,8 @@ record ChangedFileQueuer(
     }
   }
 
+  /// Reads one page of a bucket's change feed, and queues the files that it affects.
+  ///
   /// @return whether there was a page to read
   private boolean readPage(BucketName bucket) {
     Feed feed = parts.feed(bucket);
@@ -214,6 +217,8 @@ record ChangedFileQueuer(
         : Stream.of(TrackedFile.of(key));
   }
 
+  /// Queues files, after following any moves of those that the ledger already has.
+  ///
   /// @param files the records to store for files that aren't in the ledger yet
   private void queue(List<TrackedFile> files) {
     Set<ObjectKey> seen = new HashSet<>();

@@ -34,10 +34,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// The rule action that runs a program as `run --each` does. The balancer skips inputs whose
-/// outputs are up to date.
+/// The action of a rule (a folder automation) that runs a program on each input file separately, as
+/// `run --each` does. The balancer (job scheduler) skips inputs whose outputs are up to date.
 ///
-/// @param pattern a job request that supplies the program and the options
+/// @param pattern a job request that supplies the program and the options for the rule's jobs
 record EachAction(RuleParts parts, RuleScope scope, Caller owner, JobRequest pattern)
     implements RuleAction {
   private static final int MAX_JOBS = 8;
@@ -59,6 +59,8 @@ record EachAction(RuleParts parts, RuleScope scope, Caller owner, JobRequest pat
         && !isUnnamedLog(key);
   }
 
+  /// Returns whether a key is one of a Delta table's internal files. A query rule skips these,
+  /// unless its file selection asks for them.
   private boolean isUnnamedLog(ObjectKey key) {
     return pattern.program().isQuery()
         && DeltaNames.isInternal(key.value())
@@ -126,8 +128,8 @@ record EachAction(RuleParts parts, RuleScope scope, Caller owner, JobRequest pat
   @Override
   public Optional<String> software() {
     if (pattern.program().isQuery() && parts.records().inForce(FeatureFormat.RELEASE_05)) {
-      // Recheck the files when a Delta log appears or disappears, or if an earlier release ignored
-      // it.
+      // The rule rechecks its files when this value changes: when a Delta table's log appears or
+      // disappears, or if an earlier release ignored the log.
       return DeltaNames.enclosingFolders(scope.input().path()).stream()
           .map(root -> new KeyScope(scope.bucket(), root + DeltaNames.LOG))
           .filter(log -> parts.versions().current(log).findAny().isPresent())
@@ -174,8 +176,8 @@ record EachAction(RuleParts parts, RuleScope scope, Caller owner, JobRequest pat
     var _ = parts.guard().jobs(owner, id).submit(request(files));
   }
 
-  /// Returns the options for the rule's jobs, which are never trusted and never overwrite a user's
-  /// own file.
+  /// Returns the options for the rule's jobs. They always run in the strictest sandbox, and never
+  /// overwrite a user's own file.
   JobOptions options() {
     return pattern
         .options()

@@ -9,10 +9,11 @@ import java.util.Comparator;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// The new name of a rule's input that was moved, with its whole history, since the rule last saw
-/// it.
+/// The new name of a rule's input file that was moved, with its whole history, since the rule last
+/// saw it.
 ///
-/// @param sinceMillis the new value for [TrackedFile#seenMillis]
+/// @param sinceMillis when the version was stored or got this name; the new value for
+///   [TrackedFile#seenMillis]
 record MovedInputName(KeyScope name, Optional<Long> sinceMillis) {
   private static final Comparator<MoveRecord> IN_TIME =
       Comparator.comparingLong(MoveRecord::timeMillis).thenComparingLong(MoveRecord::sequence);
@@ -33,8 +34,9 @@ record MovedInputName(KeyScope name, Optional<Long> sinceMillis) {
     return Optional.of(found).filter(it -> !it.name.equals(old));
   }
 
-  /// Follows moves by time when the version has been replaced or destroyed. Any move after the
-  /// version had the name must have taken its file.
+  /// Finds the new name when the version that the rule last saw has been replaced or destroyed, so
+  /// that its id can't be followed. The moves are followed by time instead: any move away from the
+  /// name after the version had it must have taken this file.
   private static MovedInputName withoutVersion(
       RuleParts parts, KeyScope old, VersionId version, long seenMillis) {
     long sinceMillis =

@@ -23,8 +23,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
-/// Finds a rule's outputs that no longer belong to any of its inputs. It scans the output folder,
-/// because each output records its input. Each instance serves one request.
+/// Finds the orphans of a rule (a folder automation): the outputs that no longer belong to any of
+/// its inputs. It scans the output folder, because each output records which input it was made
+/// from. Each instance serves one request.
 final class OrphanedOutputs {
   /// The result of a recording that was moved out of the rule's folder.
   record MovedRecording(String output, KeyScope recording) {}
@@ -37,6 +38,8 @@ final class OrphanedOutputs {
   private final RuleAction action;
   private final OutputSources sources;
   private final FileAnalyses analyses;
+
+  /// The output names of the other rules that could write to the same keys.
   private final List<OutputNames> neighbours;
 
   OrphanedOutputs(
@@ -54,8 +57,8 @@ final class OrphanedOutputs {
             .toList();
   }
 
-  /// Returns the results in the output folder whose recordings still exist outside the rule, and
-  /// have no other result from this rule.
+  /// Returns the results in the output folder whose recordings still exist but are no longer among
+  /// the rule's inputs, and that no input of this or another rule now uses.
   Stream<MovedRecording> movedRecordings() {
     return analyses.under(scope.output()).flatMap(analysis -> moved(analysis).stream());
   }

@@ -22,8 +22,13 @@ import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
-/// Works out how a move affects the outputs of one rule. It changes nothing, and each instance
-/// serves one request. Thread-safe.
+/// Works out how a move affects the outputs of one automation rule. A rule runs a program on each
+/// file in its input folder and stores the result in its output folder, so when an input is moved,
+/// its output should follow. If the input leaves the rule (moves to where the rule no longer
+/// selects it), its output goes to the subfolder `moved/`.
+///
+/// Some outputs are included in the user's move, and the rule moves the others afterwards. This
+/// class changes nothing, and each instance serves one request. Thread-safe.
 final class OutputMoves {
   private final RuleParts parts;
   private final StoredRule rule;
@@ -46,9 +51,9 @@ final class OutputMoves {
     this.sources = new OutputSources(parts);
   }
 
-  /// Returns the outputs to include in the move itself. These are the output folder of a moved
-  /// folder, or else the outputs of files that have already left the rule, because the rule doesn't
-  /// see their moves.
+  /// Returns the outputs to include in the user's move. If a moved folder's whole output folder can
+  /// be renamed, that is included. Otherwise only the outputs of files that left the rule earlier
+  /// are, because the rule no longer sees those files move.
   Stream<Renamed> outputsToMove() {
     return move.renames().stream()
         .flatMap(rename -> wholeFolder(rename).map(Stream::of).orElseGet(() -> ofLeft(rename)));
@@ -162,8 +167,8 @@ final class OutputMoves {
         : Stream.empty();
   }
 
-  /// Returns the output renames for files that have left the rule, but that a blocked or busy rule
-  /// hasn't followed yet.
+  /// Returns the output renames for files that have already left the rule, but whose outputs the
+  /// rule hasn't moved yet because it is blocked or busy.
   private Stream<Renamed> ofUnfollowed(Renamed rename) {
     return MoveRecord.arriving(parts.catalog()::query, rename.from())
         .filter(it -> it.whole() && ownership.isInput(it.from()) && !ownership.isInput(it.to()))
@@ -205,7 +210,8 @@ final class OutputMoves {
                 .stream());
   }
 
-  /// Finds the output of these inputs, which has a numbered name if its usual name was taken.
+  /// Finds the output that was produced from one of `inputs`, and returns its rename. Either name
+  /// gets a number if the usual name in `places` is taken.
   private Optional<Renamed> find(Renamed places, Set<VersionId> inputs) {
     return numbered(places.from())
         .takeWhile(place -> place.equals(places.from()) || !versions.isVacant(place))

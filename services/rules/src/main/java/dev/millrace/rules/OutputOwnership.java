@@ -24,8 +24,11 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Decides which input an output belongs to, so that a rule replaces only what it produced from the
-/// same input. Each instance serves one step. Thread-safe. See `docs/design/programs.md`.
+/// Protects the files in an automation rule's output folder: the rule may replace only what it
+/// produced from the same input, never a user's file or another input's output. Ownership is
+/// decided from the rule's *ledger* (its records of tracked files) and from the job that wrote the
+/// existing output. Each instance serves one round of the rule's work. Thread-safe. See
+/// `docs/design/programs.md`.
 final class OutputOwnership {
   /// The subfolder for the outputs of inputs that were moved out of the rule's scope.
   static final String LEFT = "moved/";
@@ -37,7 +40,7 @@ final class OutputOwnership {
   private final OutputNames names;
   private final OutputSources sources;
 
-  // Both are loaded lazily, because most steps process no files.
+  // Both are loaded lazily, because most rounds process no files.
   private volatile @Nullable Boolean folders;
   private volatile @Nullable List<OutputNames> neighbours;
 
@@ -78,7 +81,7 @@ final class OutputOwnership {
     return known;
   }
 
-  /// The file or the folder of an output.
+  /// Returns the full location of an output, given its path relative to the output folder.
   KeyScope place(String output) {
     return new KeyScope(
         scope.output().bucket(), scope.output().path() + output + (areFolders() ? "/" : ""));
@@ -139,8 +142,9 @@ final class OutputOwnership {
         .isPresent();
   }
 
-  /// Claims a file's output path, and returns the file with the job that produced the existing
-  /// output. The returned file is marked as failed if the output belongs to someone else.
+  /// Checks that the rule may write this input's output. If so, returns the file's record, updated
+  /// with the job that produced the existing output. If the path belongs to another input, another
+  /// rule or a user's file, returns the record marked as failed.
   TrackedFile claim(TrackedFile file) {
     List<StoredVersion> present = samples(file);
     Optional<String> rival = competingProducer(file, present);
@@ -205,10 +209,10 @@ final class OutputOwnership {
         .findFirst();
   }
 
-  /// Returns whether an existing output belongs to this input. An output that isn't in the ledger
-  /// does if a job produced it from this input, or from a deleted input with the same name. This
-  /// lets a new rule take over from `run --each` or from an old rule. The input and the output may
-  /// have been moved here together.
+  /// Returns whether an existing output belongs to this input. It does if the ledger says so.
+  /// Otherwise it does if a job produced it from this input, or from a deleted input with the same
+  /// name, even if the input and the output have been moved since. This lets a new rule take over
+  /// the outputs of `run --each` or of an old rule.
   private boolean isOwn(StoredVersion output, TrackedFile file) {
     if (Stream.of(file.producer(), file.job())
         .anyMatch(job -> job.isPresent() && job.equals(output.stored().producer()))) {
@@ -248,7 +252,8 @@ final class OutputOwnership {
             .anyMatch(earlier -> earlier.stored().producer().isPresent());
   }
 
-  /// Returns one file from each writer that has files at an output's location.
+  /// Returns a sample of the files at an input's output location: one for each job or other writer
+  /// that has stored files there.
   private List<StoredVersion> samples(TrackedFile file) {
     Set<Id128> writers = new HashSet<>();
     return files(file)

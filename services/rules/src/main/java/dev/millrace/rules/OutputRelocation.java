@@ -16,15 +16,20 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Moves the outputs of inputs that were moved with their history, so that an output's history and
-/// links never pass to the next file with the old name. The outputs move before the ledger changes,
-/// so an interrupted step can be repeated. Not thread-safe.
+/// Moves an automation rule's outputs after their inputs were moved with their version history.
+/// Otherwise an output's history and share links would pass to the next file that gets the old
+/// name. The outputs move before the rule's *ledger* (its records of tracked files) changes, so an
+/// interrupted run can be repeated. Not thread-safe.
 final class OutputRelocation {
   private static final Logger LOG = LoggerFactory.getLogger(OutputRelocation.class);
 
   static final int BATCH_OUTPUTS = 100;
 
-  /// @param file the stored record, with the job that produced its output filled in
+  /// An input that has been moved.
+  ///
+  /// @param stored the input's record in the ledger
+  /// @param file the same record, with the job that produced its output filled in
+  /// @param to the input's new name
   /// @param successor the record for the same file under its new name
   private record Moved(TrackedFile stored, TrackedFile file, KeyScope to, TrackedFile successor) {}
 
@@ -173,8 +178,8 @@ final class OutputRelocation {
 
   private void flush() {
     if (!renames.isEmpty()) {
-      // This commit fails if the rule has followed its folder in the meantime, in which case the
-      // files haven't left it.
+      // This commit fails if the rule itself has been moved along with its folder in the meantime.
+      // The files then haven't left the rule, and their outputs must not be moved.
       trackedFiles.commit(trackedFiles.progress());
       if (!tryToMove(List.copyOf(renames)) && renames.size() > 1) {
         renames.forEach(one -> tryToMove(List.of(one)));

@@ -19,9 +19,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// Finds the inputs from which stored outputs were produced. It caches every job that it reads, so
-/// use each instance for one step only. Thread-safe.
+/// Finds the input file from which an output of an automation rule was produced, by reading the
+/// record of the job that wrote it. It caches every job that it reads, so don't keep an instance
+/// beyond one round of the rule's work. Thread-safe.
 final class OutputSources {
+  /// The program and the input that produced one output.
+  ///
   /// @param output the path of the output file, or of the folder if the output has several files
   /// @param label the input's path relative to the input folder; for an analysis, only its base
   ///   name
@@ -77,8 +80,8 @@ final class OutputSources {
         .flatMap(name -> madeAs(file, name));
   }
 
-  /// Tries each ancestor of the original name as the output folder, which may have been different
-  /// at the time.
+  /// Returns the source of a file that was originally stored as `name`. The rule's output folder
+  /// may have been different then, so each parent folder of `name` is tried as the output folder.
   private Optional<OutputSource> madeAs(StoredVersion file, KeyScope name) {
     return name.withAncestors().reversed().stream()
         .filter(KeyScope::folder)
@@ -109,13 +112,14 @@ final class OutputSources {
                 spec, spec.program().settings().each() ? InputGroup.byOutput(spec) : Map.of()));
   }
 
-  /// Returns an input's current name after whole-history moves, or empty if that file is deleted.
+  /// Returns an input's current name, following only moves that took the file's whole history.
+  /// Returns empty if the file is deleted.
   Optional<KeyScope> presentName(ObjectRef input) {
     return existing(MoveRecord.present(parts.catalog()::query, input));
   }
 
-  /// Returns an input's current name after whole-history moves and after renames by `mv` and the
-  /// mount, which don't move the output.
+  /// Returns an input's current name, also following renames by `mv` and the mount. Those copy one
+  /// version to the new name, and the output doesn't move with it.
   Optional<KeyScope> lastName(ObjectRef input) {
     ObjectRef last = input;
     for (Optional<ObjectRef> next = Optional.of(input); next.isPresent(); next = renamed(last)) {

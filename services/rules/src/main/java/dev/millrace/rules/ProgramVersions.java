@@ -11,8 +11,8 @@ import dev.millrace.wire.task.ResultKey;
 import java.util.List;
 import java.util.Optional;
 
-/// Tracks the versions of the built-in programs whose results rules keep up to date: analyses and
-/// queries.
+/// Detects when an automation rule's outputs were computed by a different version of a built-in
+/// program (the analysis or the SQL engine), so that they can be recomputed after an upgrade.
 record ProgramVersions(RuleParts parts) {
   private static final class BuiltInPrograms {
     static final Instructions ALL = Instructions.load();

@@ -6,18 +6,18 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 
-/// Recomputes a rule's outputs after an upgrade has changed its built-in program. Not thread-safe.
-/// See decision 227.
+/// Recomputes an automation rule's outputs after an upgrade has changed its built-in program. Not
+/// thread-safe. See decision 227.
 ///
-/// It first rewrites `cohort.csv`, so that no outdated result is shown as green. It then queues a
-/// few outdated files whenever nothing else is waiting, so a new file never waits behind the
-/// backlog.
+/// It first rewrites `cohort.csv`, the table that summarises all of the rule's analyses, so that no
+/// outdated result is shown there as green (normal). It then queues a few outdated files whenever
+/// nothing else is waiting, so a new file never waits behind the backlog.
 record Recomputation(
     RuleParts parts, StoredRule rule, TrackedFileStore trackedFiles, RuleAction action) {
   /// How far the files have been checked.
   ///
   /// @param after the key of the last file that was checked
-  /// @param resumedMillis when the current stretch of work began
+  /// @param resumedMillis when recomputing last resumed after pausing for `cohort.csv`
   record Cursor(String after, long resumedMillis) {
     static final Cursor START = new Cursor("", 0);
   }
@@ -28,8 +28,9 @@ record Recomputation(
   private static final int MAX_FILES_PER_JOB = 16;
   private static final int MAX_CHECKED_FILES = 200;
 
-  /// `cohort.csv` is written only while the rule is idle, so the work pauses for it this often. A
-  /// large table takes longer to write, and gets longer stretches.
+  /// How long to recompute before pausing. `cohort.csv` is written only while the rule is idle, so
+  /// it needs these pauses. A large table takes longer to write, so the interval grows with the
+  /// number of files.
   private static final long STRETCH_MILLIS = 30_000;
 
   private static final long STRETCH_MILLIS_PER_FILE = 10;

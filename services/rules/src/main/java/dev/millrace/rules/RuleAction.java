@@ -10,7 +10,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// The work that a rule performs on its files, on behalf of its owner. Thread-safe.
+/// The work that an automation rule performs on its input files, on behalf of its owner: analysing
+/// each recording, running a program on each file, or writing one summary of all files.
+/// Thread-safe.
 sealed interface RuleAction permits AnalysisAction, EachAction, SummaryAction {
   /// The maximum number of files per job.
   int mostFiles();
@@ -21,7 +23,7 @@ sealed interface RuleAction permits AnalysisAction, EachAction, SummaryAction {
   /// Whether a file of this name is an input.
   boolean takes(ObjectKey key);
 
-  /// Whether inputs can have companions.
+  /// Whether an input can have *companions*: other files that the job needs together with it.
   boolean hasSets();
 
   /// Returns the output path for a new input, relative to the rule's output folder.
@@ -39,8 +41,9 @@ sealed interface RuleAction permits AnalysisAction, EachAction, SummaryAction {
   /// Fails if no job would be accepted, regardless of its files.
   void check();
 
-  /// Returns the versions of the stored code that all outputs depend on, if the outputs should
-  /// track changes to that code. The rule rechecks all its files when this value changes.
+  /// Returns a value that identifies the versions of the stored code on which all outputs depend,
+  /// or empty if the outputs needn't follow changes to that code. The rule rechecks all its files
+  /// when this value changes.
   default Optional<String> software() {
     return Optional.empty();
   }

@@ -31,12 +31,15 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
-/// Implements [RuleOperations]. Another user's rule is reported as `NO_SUCH_RECORD`. Thread-safe.
+/// Implements [RuleOperations], with which users add, edit, pause and remove automation rules. A
+/// rule runs a program on the files in a folder, including those that arrive later. Its *orphans*
+/// are outputs whose inputs no longer exist. A rule that the caller may not manage is reported as
+/// `NO_SUCH_RECORD`. Thread-safe.
 public final class RuleAdmin {
   record Addition() {}
 
-  /// A single record that is rewritten with every rule definition, so that two concurrent
-  /// definitions can't create a cycle between rules.
+  /// A single record that acts as an optimistic lock. It is rewritten whenever a rule is added or
+  /// edited, so that two concurrent changes can't create a cycle between rules.
   static final Kind<Addition> ADDITION =
       new Kind<>("rule-addition", Addition.class, Kind.Access.NONE);
 
@@ -214,8 +217,8 @@ public final class RuleAdmin {
     return views.status(rule);
   }
 
-  /// Removes a rule. The feed cursor is deleted first, because a rule does nothing without it. The
-  /// rule's own record is deleted last, so that an interrupted removal can be repeated.
+  /// Removes a rule. Its cursor in the change feed is deleted first, because that stops the rule.
+  /// The rule's own record is deleted last, so that an interrupted removal can be repeated.
   private void remove(Caller caller, RuleName name) {
     StoredRule rule = find(caller, name).value();
     rule.buckets().forEach(bucket -> parts.feed(bucket).unsubscribe(rule.subscriber()));

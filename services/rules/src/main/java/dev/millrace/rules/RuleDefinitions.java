@@ -19,9 +19,10 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 
-/// Validates rule definitions, and stores edited ones. Thread-safe.
+/// Validates the definitions of automation rules, both individually and against the other rules,
+/// and stores edited definitions. Thread-safe.
 record RuleDefinitions(RuleParts parts) {
-  /// Each rule costs about ten catalog reads per second.
+  /// The number of rules is limited because each costs about ten catalog reads per second.
   private static final int MAX_RULES = 100;
 
   private static final Duration MAX_QUIET = Duration.ofDays(7);

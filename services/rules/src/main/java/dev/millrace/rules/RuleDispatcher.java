@@ -28,7 +28,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
-/// Submits jobs for a rule's queued files, and records their outcomes. A job's id is committed
+/// Submits jobs for the files that a rule (a folder automation) has queued, and records their
+/// outcomes in the rule's ledger, which holds the state of each input file. A job's id is committed
 /// together with its files before the job is submitted, so a process that takes over submits the
 /// same job. Not thread-safe.
 record RuleDispatcher(
@@ -38,11 +39,12 @@ record RuleDispatcher(
     RuleAction action,
     OutputOwnership ownership,
     Caller owner) {
-  /// Bounds one step when many queued files need no job.
+  /// The maximum number of batches that one call of `dispatch` plans. It keeps the call short when
+  /// many queued files need no job.
   private static final int ROUNDS = 200;
 
-  /// A file fails after this many of its jobs have failed without any file being to blame. The last
-  /// of those jobs must have contained only this file.
+  /// A setback is a failed job for which no particular input is to blame. A file is marked as
+  /// failed after this many setbacks, provided that the last job contained only this file.
   private static final int SETBACKS = 3;
 
   /// After each setback, a file's next job is smaller by this factor. This isolates a file that
@@ -80,7 +82,8 @@ record RuleDispatcher(
           if (job.state() == JobState.SUCCEEDED) {
             return finished(file);
           }
-          // The next job will find out which of the other files already have their outputs.
+          // Another file made the job fail, so requeue this one. The next job will find out whether
+          // it already has its output.
           return failures.isEmpty()
               ? setBack(
                   file, files.size(), new ErrorMessage(job.failure().orElse(""), job.errorInfo()))
@@ -204,7 +207,8 @@ record RuleDispatcher(
               .map(plan ->
                   new TrackedFileStore.Transition(Optional.of(plan.queued()), plan.planned()))
               .toList());
-      // An empty file would share the task of another file, and make that fail too.
+      // Start a separate job for each kind of planning result. This keeps empty files apart: an
+      // empty file would share another file's task, and make that file fail too.
       plans.stream()
           .filter(Plan::needsJob)
           .collect(Collectors.groupingBy(Plan::finding))
@@ -214,8 +218,9 @@ record RuleDispatcher(
     }
   }
 
-  /// Updates the rule's progress with the earliest end of a quiet period. Call it before storing
-  /// the files, so that no file can wait forever.
+  /// Records in the rule's progress when the first quiet period ends. A file must stay unchanged
+  /// for that period before it is processed. Call this before storing the files, so that no file
+  /// can wait forever.
   private void note(List<Plan> plans) {
     RuleProgress before = trackedFiles.progress();
     RuleProgress after =
@@ -312,6 +317,8 @@ record RuleDispatcher(
     trackedFiles.commit(trackedFiles.progress().with(new RuleProgress.Batch(job, true)));
   }
 
+  /// Returns whether a failure may be temporary, so that the same job should be submitted again
+  /// later.
   static boolean isTransient(MillraceException failure) {
     ErrorCode.Kind kind = failure.code().kind();
     return Catalog.inDoubt(failure)

@@ -25,9 +25,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Updates a rule when its input or output folder is moved. The rule is changed before the first
-/// file moves, and waits until the last one has moved. [OutputMoves] determines which outputs are
-/// included in the move, and [OutputRelocation] moves the others afterwards. Thread-safe.
+/// Keeps automation rules working when files are moved. If a rule's input or output folder is
+/// moved, the rule is changed before the first file moves, and waits until the last one has moved.
+/// If only some inputs are moved, their outputs follow: [OutputMoves] determines which are included
+/// in the move, and [OutputRelocation] moves the others afterwards. Thread-safe.
 public final class RuleMoves implements MoveParticipant {
   private static final String SUBJECT = "rule";
 
@@ -255,8 +256,8 @@ public final class RuleMoves implements MoveParticipant {
     }
   }
 
-  /// Cancels the jobs that would write under the old name, which a `Deny` statement stops covering
-  /// when the move finishes.
+  /// Cancels the jobs that would write their outputs under the old folder name. When the move
+  /// finishes, a bucket policy's `Deny` statement no longer protects that name.
   private void cancelJobsOfMovedOutputs(Move move, StoredRule rule) {
     var names = new OutputNames(rule, parts.trackedFiles(rule));
     RuleScope scope = names.scope();

@@ -35,10 +35,10 @@ import java.util.function.Supplier;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
-/// The dependencies of the rule classes.
+/// The dependencies and common lookups of the classes that run automation rules.
 ///
-/// @param records a shared instance, because it caches the active format, which costs a write to
-///   determine
+/// @param records a shared instance, because it caches the cluster's storage format version, which
+///   costs a write to determine
 /// @param engine the engine, without permission checks
 /// @param accounts returns the current caller for an account id, or empty if the account is
 ///   disabled or removed

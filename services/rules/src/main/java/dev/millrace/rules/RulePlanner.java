@@ -22,7 +22,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Decides what to do with queued files, without changing anything. Thread-safe.
+/// Decides what an automation rule should do with each of its queued files: run a job, wait, mark
+/// the file as failed, or stop tracking it. It changes nothing.
+///
+/// A rule's *quiet time* is how long a file must remain unchanged before it is processed.
+/// *Companions* are other files that a job needs together with the input. Thread-safe.
 record RulePlanner(
     RuleParts parts,
     StoredRule rule,
@@ -40,7 +44,10 @@ record RulePlanner(
     NO_INPUT
   }
 
-  /// @param planned empty for a file that isn't an input
+  /// The decision for one file.
+  ///
+  /// @param queued the file's current record
+  /// @param planned its next record, or empty if the file isn't an input
   record Plan(TrackedFile queued, Optional<TrackedFile> planned, Finding finding) {
     Plan to(TrackedFile other) {
       return new Plan(queued, Optional.of(other), finding);
@@ -134,8 +141,9 @@ record RulePlanner(
     }
   }
 
-  /// Returns whether a record matches the rule's `--each-version` setting, which an edit may have
-  /// changed.
+  /// Returns whether a file's record matches the rule's `--each-version` setting, which an edit may
+  /// have changed. With that setting the rule has one record per version, and otherwise one per
+  /// file.
   private boolean isOfThisMode(TrackedFile file) {
     return rule.options().eachVersion()
         ? file.versionOf().isPresent()
@@ -181,7 +189,8 @@ record RulePlanner(
     return quietMillis() == 0 ? 0 : version.createdMillis() + quietMillis();
   }
 
-  /// Returns whether the next version arrived within the quiet time.
+  /// Returns whether the next version arrived within the quiet time, which means that this version
+  /// was still being written.
   private boolean grewFurther(StoredVersion version) {
     return quietMillis() > 0
         && parts
@@ -193,9 +202,10 @@ record RulePlanner(
             .isPresent();
   }
 
-  /// Returns whether a key is an analysis result that the rule should skip because no pattern
-  /// selects it explicitly. A program does read the results of recordings stored elsewhere, which
-  /// is how rules are chained.
+  /// Returns whether a key is part of an analysis result that the rule should skip. Results are
+  /// inputs only if one of the rule's patterns selects them explicitly, or if the rule runs a
+  /// program and the analysed recording is outside its input folder. The second case is how rules
+  /// are chained.
   private boolean isUnnamedResult(String key) {
     RuleScope scope = scope();
     if (!AnalysisResults.includes(key, this::head)

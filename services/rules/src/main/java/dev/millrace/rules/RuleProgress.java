@@ -12,23 +12,26 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/// A rule's progress. It is stored under the rule's id, and replaced by every commit of
-/// [TrackedFileStore].
+/// The progress of a rule (a folder automation). It is stored under the rule's id, and replaced by
+/// every commit of the [TrackedFileStore], which holds the state of each input file.
 ///
 /// @param writer identifies the ledger instance that wrote this record
 /// @param counts the number of files in each state, by state name
 /// @param outcomes a counter that increases whenever a file enters or leaves the done or failed
-///   state
+///   state. The rule's summary files are rewritten when it changes
 /// @param jobs the jobs that have files assigned. Each is stored here before it is submitted
 /// @param scanAfter the key after which the scan of the input folder continues; empty if no scan is
 ///   due
 /// @param problem why the rule couldn't work in its last step
-/// @param quietMillis the earliest end of a quiet time that a file is waiting for
-/// @param leavesResults whether the rule has skipped an analysis result
-/// @param software the value of [RuleAction#software] at the start of the last scan
+/// @param quietMillis the earliest end of a quiet period, during which a file that may still be
+///   growing isn't processed
+/// @param leavesResults whether the rule has skipped an analysis result that it found in its input
+///   folder
+/// @param software the versions of the scripts and environments that the outputs depend on
+///   ([RuleAction#software]), at the start of the last scan
 /// @param programDigest the version of the built-in program that the rule last saw
 /// @param recomputing present while outputs from an earlier program version may remain
-/// @param errorInfo the code and details of `problem`, from feature format 13 on
+/// @param errorInfo the code and details of `problem`, stored from data format 13 on
 record RuleProgress(
     String writer,
     Map<String, Long> counts,
@@ -60,7 +63,7 @@ record RuleProgress(
           Optional.empty(),
           Optional.empty());
 
-  /// The problem of a rule that waits for a node.
+  /// The problem that is recorded while a rule is waiting for a node that doesn't respond.
   static final ErrorMessage OUTAGE =
       ErrorMessage.of(
               ErrorCode.UNAVAILABLE,
@@ -119,6 +122,7 @@ record RuleProgress(
     return edit(it -> it.jobs = next);
   }
 
+  /// Marks the rule's summary files as out of date.
   RuleProgress withCohortDue() {
     return edit(it -> it.outcomes = outcomes + 1);
   }

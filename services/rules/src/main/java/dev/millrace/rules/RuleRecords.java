@@ -22,9 +22,11 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Access to the stored rules for alerts, retention and erasures. Thread-safe.
+/// Gives alerts, retention and erasures access to the catalog records of rules, the automations
+/// that run a program on the files in a folder. Thread-safe.
 public record RuleRecords(Records records) {
-  /// This many failed files of a rule get an alert of their own.
+  /// The number of a rule's failed files that get an alert of their own. Any others share one
+  /// alert.
   private static final int NAMED_FAILURES = 5;
 
   public static List<Kind<?>> kinds() {
@@ -115,7 +117,8 @@ public record RuleRecords(Records records) {
       alerts.put(
           key, "rule " + rule.name() + ": " + Text.printable(problem.get(), Limits.KEY_BYTES));
     }
-    // A rule that sends only links does not name its recordings here either.
+    // If the rule is set to send only a link for its findings, leave file names out of its failure
+    // alerts too.
     boolean named =
         !rule.options().findings().equals(Optional.of(RuleOperations.FindingDetail.LINK));
     String prefix = TrackedFileStore.statePrefix(rule.id(), TrackedFile.State.FAILED);
@@ -154,16 +157,16 @@ public record RuleRecords(Records records) {
     for (StoredRule rule : rules().filter(it -> it.buckets().contains(bucket)).toList()) {
       Records.retry(() -> {
         var trackedFiles = new TrackedFileStore(records, rule, ids);
-        // An erased recording that had left the rule has a row in the summary, but no ledger
-        // record.
+        // Mark the summary as out of date. An erased recording that was moved out of the rule's
+        // folder has no record in the ledger, but still has a row in the summary.
         RuleProgress progress =
             trackedFiles
                 .progress()
                 .withCohortDue()
                 .withRecomputing(
                     trackedFiles.progress().recomputing().map(_ -> Recomputation.Cursor.START));
-        // This commit aborts any step in progress. The scan position is reset because it is a file
-        // name too.
+        // This commit aborts any step in progress. A running scan is restarted, because its stored
+        // position could be the name of an erased file.
         trackedFiles.commit(progress.scanAfter().isPresent() ? progress.rescanning() : progress);
         if (!rule.definition().bucket().equals(bucket)) {
           return;

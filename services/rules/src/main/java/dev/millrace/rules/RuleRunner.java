@@ -16,8 +16,10 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Runs all rules in the background. It keeps no state that another process would need in order to
-/// take over. Thread-safe. See decision 119.
+/// Runs all rules in the background. A rule is an automation that runs a program on the files in a
+/// folder. It is run in repeated steps, each of which queues changed files, records finished jobs
+/// and submits new ones. This class keeps no state that another process would need in order to take
+/// over. Thread-safe. See decision 119.
 public final class RuleRunner {
   private static final Logger LOG = LoggerFactory.getLogger(RuleRunner.class);
 
@@ -75,8 +77,8 @@ public final class RuleRunner {
 
   private void step(StoredRule rule) {
     TrackedFileStore trackedFiles = parts.trackedFiles(rule);
-    // A later change to the rule makes the ledger's commits fail. This check detects an earlier
-    // change.
+    // If the rule is edited from now on, the ledger's commits will fail. This check catches an edit
+    // made before the ledger was opened.
     if (!parts
         .records()
         .get(StoredRule.KIND, rule.name())

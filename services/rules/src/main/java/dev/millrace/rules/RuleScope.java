@@ -16,7 +16,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/// Which files a rule reads, and where it writes. Pure.
+/// Describes which files a rule (a folder automation) reads, and the folder in which it writes. The
+/// methods have no side effects.
 record RuleScope(BucketName bucket, KeySelection selection, KeyScope output) {
   static RuleScope of(RuleDefinition rule) {
     return new RuleScope(
@@ -32,7 +33,7 @@ record RuleScope(BucketName bucket, KeySelection selection, KeyScope output) {
         bucket, selection.prefix().substring(0, selection.prefix().lastIndexOf('/') + 1));
   }
 
-  /// The path of a key below [#input].
+  /// Returns a key's path relative to the [#input] folder.
   String path(ObjectKey key) {
     return selection.path(key.value());
   }
@@ -51,7 +52,7 @@ record RuleScope(BucketName bucket, KeySelection selection, KeyScope output) {
         && !TemporaryNames.occurIn(path(key));
   }
 
-  /// Whether a change in a bucket is in the folder of the inputs.
+  /// Returns whether a change feed entry concerns a file in the input folder.
   boolean changesInput(BucketName changed, FeedEntry entry) {
     return input().covers(KeyScope.of(changed, entry.key()));
   }
@@ -70,12 +71,13 @@ record RuleScope(BucketName bucket, KeySelection selection, KeyScope output) {
     return output.covers(KeyScope.of(changed, entry.key()));
   }
 
-  /// Whether files of two rules could have the same name.
+  /// Returns whether one rule's output folder is or contains the other's, so that their outputs
+  /// could have the same key.
   boolean sharesOutput(RuleScope other) {
     return output.covers(other.output) || other.output.covers(output);
   }
 
-  /// Whether a file in a folder could be an input.
+  /// Returns whether any file in `folder` could be an input of this rule.
   boolean mayRead(KeyScope folder) {
     return folder.covers(input())
         || (bucket.equals(folder.bucket())
@@ -83,8 +85,9 @@ record RuleScope(BucketName bucket, KeySelection selection, KeyScope output) {
             && !selection.withinFolder());
   }
 
-  /// Whether two rules are likely to write files of the same names. Programs may share an output
-  /// folder when they take different files of one input folder.
+  /// Returns whether two rules are likely to write files with the same names. Two rules that run
+  /// programs may share an output folder if they select different files from the same input folder,
+  /// such as `*.csv` and `*.txt`.
   static boolean collide(RuleDefinition one, RuleDefinition other) {
     boolean dividedInputs =
         one.job().isPresent()

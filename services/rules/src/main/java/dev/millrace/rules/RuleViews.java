@@ -25,10 +25,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/// Builds the status and details of rules for display to users. Thread-safe.
+/// Builds the status and details of rules (folder automations) for display to users. Thread-safe.
 record RuleViews(RuleParts parts) {
   RuleStatus status(StoredRule rule) {
-    // Read the feed before the progress, so that every change shows up in at least one of them.
+    // Read the change feed before the rule's progress. A change that the rule is processing right
+    // now then shows up in at least one of them.
     boolean behind = rule.buckets().stream().anyMatch(bucket -> isBehind(rule, bucket));
     Feed.Batch unread = unread(rule, rule.definition().bucket());
     TrackedFileStore trackedFiles = parts.trackedFiles(rule);

@@ -17,8 +17,9 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// The catalog record of a rule, keyed by its name. A rule grants no permissions: each job runs
-/// with the owner's.
+/// The catalog record of a rule, an automation that runs a program or an analysis on the files in a
+/// folder. It is keyed by the rule's name. A rule grants no permissions: each job runs with the
+/// owner's.
 ///
 /// @param id the prefix of the keys of the rule's other records. It is never reused
 /// @param bucketIds the ids of the input and output buckets, used to detect a new bucket with the
@@ -45,6 +46,7 @@ record StoredRule(
     return caller.administrator() || caller.id().equals(owner.id());
   }
 
+  /// Returns the name under which the rule's cursor is stored in a change feed.
   String subscriber() {
     return "rule-" + id;
   }

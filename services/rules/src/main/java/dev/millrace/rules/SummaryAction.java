@@ -37,7 +37,8 @@ import java.util.stream.Collectors;
 ///
 /// @param each the action that would run the same query on each file
 record SummaryAction(EachAction each) implements RuleAction {
-  /// One more than a query accepts, so that the job rejects a list that is too long.
+  /// One more file than a query accepts, so that the job rejects a list that is too long instead of
+  /// summarising only part of it.
   private static final int MAX_FILES = 10_001;
 
   private static final Duration POLL = Duration.ofSeconds(1);
@@ -160,8 +161,9 @@ record SummaryAction(EachAction each) implements RuleAction {
     }
   }
 
-  /// Drops the files that their Delta table has removed, for tables whose log isn't among the
-  /// inputs. The query applies the other logs itself.
+  /// Drops the data files that their Delta table no longer contains. This is needed only for tables
+  /// whose transaction log isn't among the inputs, because the query itself applies the logs that
+  /// are.
   private List<ObjectRef> withoutRemoved(List<ObjectRef> files) {
     List<String> keys = files.stream().map(file -> file.key().value()).toList();
     Set<String> withLogs =
@@ -214,8 +216,8 @@ record SummaryAction(EachAction each) implements RuleAction {
         throw new MillraceException(
             ErrorCode.UNAVAILABLE, "rule: its summary has changed: try again");
       }
-      // The rule must not retry a failed job automatically, except that it waits for quota to
-      // become available.
+      // Report the failure as a permanent error, so that the rule doesn't rerun the job
+      // automatically. The exception is a quota error, after which the rule waits for free space.
       ErrorInfo info = job.errorInfo().orElse(ErrorInfo.of(ErrorCode.JOB_FAILED));
       boolean overQuota = job.error().flatMap(Quota::refused).isPresent();
       throw new MillraceException(

@@ -33,12 +33,16 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/// Keeps a rule's summary files up to date: `cohort.csv` and `report.json` next to the results of
-/// an analysis rule, or the result of a [SummaryAction]. Thread-safe.
+/// Keeps the summary files of a rule (a folder automation) up to date. For an analysis rule these
+/// are `cohort.csv`, a table of all recordings, and `report.json`, both stored next to the results.
+/// For a [SummaryAction] it is that action's result. Thread-safe.
 record SummaryWriter(RuleParts parts, StoredRule rule) {
-  /// @param outcomes the outcome counter of the [RuleProgress] that the files reflect
+  /// The record of the last attempt to write the summary files.
+  ///
+  /// @param outcomes the value of the outcome counter in [RuleProgress] at that time. The files are
+  ///   out of date when the counter differs
   /// @param failure why the files couldn't be written
-  /// @param errorInfo the code and details of `failure`, from feature format 13 on
+  /// @param errorInfo the code and details of `failure`, stored from data format 13 on
   record Written(long outcomes, Optional<String> failure, Optional<ErrorInfo> errorInfo) {
     Optional<ErrorMessage> error() {
       return failure.map(text -> new ErrorMessage(text, errorInfo));

@@ -17,7 +17,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/// A rule's record of one input file.
+/// The record that a rule (a folder automation) keeps for one input file. The file moves through
+/// these states:
 ///
 /// ```
 /// an arrival ──► QUEUED ──► RUNNING ──► DONE or FAILED
@@ -26,9 +27,13 @@ import java.util.function.Consumer;
 ///               INCOMPLETE
 /// ```
 ///
-/// @param key the key that determines the output's name. With one output per version, it includes
-///   the version's timestamp
-/// @param companions the other files of its set, including missing ones
+/// An arrival is a new version of the file. The quiet time is a wait for a file that may still be
+/// growing.
+///
+/// @param key the key that determines the output's name. If each version has its own output, it
+///   includes the version's timestamp
+/// @param companions the other files that are processed together with this one, including missing
+///   ones
 /// @param output the path of an analysis result, relative to the rule's output folder; empty until
 ///   it is known
 /// @param reason why the file is `INCOMPLETE` or `FAILED`
@@ -39,7 +44,7 @@ import java.util.function.Consumer;
 /// @param quietMillis the end of the quiet time that the file is waiting for
 /// @param seenMillis when `version` was stored or got this name. It distinguishes later moves from
 ///   earlier ones once that version no longer exists
-/// @param errorInfo the code and details of `reason`, from feature format 13 on
+/// @param errorInfo the code and details of `reason`, stored from data format 13 on
 record TrackedFile(
     ObjectKey key,
     State state,
@@ -158,6 +163,8 @@ record TrackedFile(
         State.INCOMPLETE, job, "it is waiting for " + KeyPaths.name(missing.value()), setbacks);
   }
 
+  /// Returns this record for a Delta table's data file that has to wait until the table's log shows
+  /// whether the file is part of the table.
   TrackedFile waitingForLog() {
     return to(State.INCOMPLETE, job, DeltaTables.State.UNKNOWN.refusal(), setbacks);
   }

@@ -18,10 +18,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Reads and updates the records of the files that one rule tracks. A commit fails with
-/// `PRECONDITION_FAILED` if another ledger instance has committed since this one was opened. Any
-/// number of processes may therefore work on a rule at once, and none acts on an outdated view.
-/// Several threads may read, but only one may commit.
+/// The catalog records of the files that one automation rule tracks: the state of each file, and
+/// the rule's overall progress. It also indexes files by their *companions*, which are the other
+/// files that a job needs together with an input.
+///
+/// A commit fails with `PRECONDITION_FAILED` if another ledger instance has committed since this
+/// one was opened. Any number of processes may therefore work on a rule at once, and none acts on
+/// an outdated view. Several threads may read, but only one may commit.
 final class TrackedFileStore {
   /// An index entry that points from a companion to the file that needs it.
   record Dependent(ObjectKey key) {}
@@ -38,7 +41,8 @@ final class TrackedFileStore {
   static final Kind<Dependent> BY_COMPANION =
       new Kind<>("rule-file-by-companion", Dependent.class, Kind.Access.NONE);
 
-  /// A file with this many companions fits into one command, even if all of them are replaced.
+  /// The limit is chosen so that a file's record and its index entries fit into one catalog
+  /// command, even if all its companions are replaced.
   private static final int MAX_COMPANIONS = 450;
 
   /// A change to one file's record. `before` is empty for a new record, and `after` for a deleted
@@ -99,6 +103,8 @@ final class TrackedFileStore {
         .map(Row::value);
   }
 
+  /// Returns the files in one state.
+  ///
   /// @param state QUEUED, INCOMPLETE or FAILED
   Stream<TrackedFile> files(TrackedFile.State state) {
     return progress().count(state) == 0
@@ -121,7 +127,7 @@ final class TrackedFileStore {
             .findFirst();
   }
 
-  /// The files that have this one as a companion.
+  /// Returns the files that need `companion` in order to be processed.
   Stream<ObjectKey> dependents(ObjectKey companion) {
     return records.stream(BY_COMPANION, companionPrefix(companion)).map(it -> it.value().key());
   }

@@ -28,9 +28,9 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Shares files and folders with other accounts. Each share is a link with a recipient, so it
-/// follows its files when they move, and works only while its creator has the permissions that it
-/// grants. Thread-safe.
+/// Shares files and folders with other accounts. Each share is stored as a share link that has a
+/// recipient. Like any link, it follows its files when they move, and works only while its creator
+/// has the permissions that it grants. Thread-safe.
 public final class AccountShares {
   /// Limits the shares per recipient, because all of them are checked whenever the account's
   /// permissions are looked up.

@@ -22,17 +22,20 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/// Serves one request to a bundle, which is a link to several files. It presents the files as one
-/// folder, and routes each path to the member link that contains it. Not thread-safe.
+/// Serves one request to a *bundle*, which is a share link to several files and folders. Each of
+/// them has its own internal link, called a *member*. This class presents the members as one
+/// folder, and routes each requested path to the member that contains it. Not thread-safe.
 final class BundleAccess implements PublicLinks.OpenLink {
   /// The members by path within the link, such as `notes.txt` or `mouse-1/scans/`. A path that is
   /// already taken gets a number, so no member is inside another.
   private final NavigableMap<String, LinkAccess> members = new TreeMap<>();
 
-  /// The parent folders of the members. They list only members, whatever else is stored there.
+  /// The paths of the virtual folders that contain members. Listing one shows only members, even if
+  /// the real folder contains other files.
   private final Set<String> parents = new HashSet<>(Set.of(""));
 
-  /// An arbitrary member. All members have the same terms and usage.
+  /// An arbitrary member, used for the expiry, download limit and download count, which are the
+  /// same for all members.
   private final LinkAccess any;
 
   BundleAccess(List<LinkAccess> all) {
@@ -150,7 +153,7 @@ final class BundleAccess implements PublicLinks.OpenLink {
     return slash < 0 ? path : path.substring(0, slash + 1);
   }
 
-  /// The name of the member that would contain a path.
+  /// Returns the path of the member folder that contains `path`, or `path` itself if there is none.
   private String top(String path) {
     String name = members.floorKey(path);
     return name != null && name.endsWith("/") && path.startsWith(name) ? name : path;

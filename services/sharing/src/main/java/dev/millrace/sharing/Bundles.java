@@ -22,11 +22,13 @@ import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
 import java.util.stream.IntStream;
 
-/// Creates bundles, which are links to several files and folders. Thread-safe. See decision 207.
+/// Creates bundles, which are share links to several files and folders. Thread-safe. See decision
+/// 207.
 ///
-/// The *head* of a bundle holds the token, the terms and the download count. Each file or folder is
-/// a *member*: a separate link that no token opens. Moves, deletions, erasures and permission
-/// checks can therefore treat a member like any other link.
+/// A bundle is stored as several link records. The *head* holds the token, the expiry, password and
+/// download limit, and the download count. Each file or folder is a *member*: a separate link that
+/// no token opens. Moves, deletions, erasures and permission checks can therefore treat a member
+/// like any other link.
 record Bundles(Links links, FileLinks fileLinks, Records records) {
   static final int MEMBERS_PER_COMMIT = 200;
   private static final int MAX_MEMBERS = 2000;
@@ -102,8 +104,8 @@ record Bundles(Links links, FileLinks fileLinks, Records records) {
     return target.named(KeyPaths.parent(path) + KeyPaths.name(path));
   }
 
-  /// Gives duplicate names permanent numbers, so that an erased file's name never passes to another
-  /// file.
+  /// Adds a number to each duplicate name. The numbered name is stored, so that when one file is
+  /// erased, its name in the bundle never passes to another file.
   private static List<Target> numbered(List<Target> targets) {
     Set<String> own = targets.stream().map(Target::shownName).collect(Collectors.toSet());
     Map<String, Integer> numbers = new HashMap<>();

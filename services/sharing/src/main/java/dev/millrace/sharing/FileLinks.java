@@ -33,8 +33,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
-/// Stores links, finds them by file or folder, and updates them when their files are moved,
+/// Stores share links, finds them by file or folder, and updates them when their files are moved,
 /// deleted, restored or erased. It doesn't check permissions. Thread-safe.
+///
+/// A link points either to a pinned version, or to a name, in which case it serves whatever is
+/// stored under that name. A bundle is a link to several files, stored as a head record and one
+/// member record per file.
 public final class FileLinks {
   /// The parts of a link that concern its file.
   ///
@@ -100,8 +104,8 @@ public final class FileLinks {
                 Collectors.mapping(it -> "the " + it.label(), Collectors.toList())));
   }
 
-  /// Reads a link. A bundle member takes its terms and usage from its head, and doesn't exist
-  /// without it.
+  /// Reads a link. A bundle member takes its settings and download count from the bundle's head
+  /// record, and doesn't exist without the head.
   Optional<Row<StoredLink>> get(String id) {
     return records
         .get(StoredLink.KIND, id)
@@ -113,7 +117,8 @@ public final class FileLinks {
                     .map(head -> new Row<>(id, row.revision(), row.value().under(head.value()))));
   }
 
-  /// Removes the senders of these versions from all upload links, before the versions are erased.
+  /// Removes the names of the people who uploaded these versions from all upload links. Call it
+  /// before the versions are erased, because the names are read from their metadata.
   public void forgetSenders(Stream<ObjectRef> erased) {
     List<String> ids =
         records.stream(StoredLink.KIND, "")
@@ -139,7 +144,7 @@ public final class FileLinks {
     }
   }
 
-  /// The links to exactly these names.
+  /// Returns the links that point to exactly these names.
   public List<FileLink> to(List<KeyScope> names) {
     return find(names.stream().map(FileIndex::term).toList());
   }
@@ -233,8 +238,8 @@ public final class FileLinks {
     }
   }
 
-  /// Returns a digest of the names and contents of the current files. It is stored, so its rule
-  /// never changes.
+  /// Returns a digest of the names and contents of the current files. Suspended links store this
+  /// digest, so the way it is computed must never change.
   private String digest(KeyScope scope) {
     return versions
         .current(scope)
@@ -303,7 +308,7 @@ public final class FileLinks {
     });
   }
 
-  /// The changes that store a new link.
+  /// Returns the record changes that store a new link and its index entries.
   List<RecordChange> creation(String id, StoredLink link) {
     List<RecordChange> changes = new ArrayList<>(index.write(Optional.empty(), id, link));
     changes.add(StoredLink.KIND.create(id, link));

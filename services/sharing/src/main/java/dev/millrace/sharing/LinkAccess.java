@@ -37,7 +37,10 @@ import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Serves one request to a link that has passed its checks. Not thread-safe.
+/// Serves one visitor's request to a share link: file details, a listing, a preview, a download or
+/// a ZIP archive. `LinkGuard` creates an instance after it has checked the link's token, password
+/// and expiry. This class audits each action, counts downloads against the link's limit, and keeps
+/// names from the store out of error messages. Not thread-safe.
 final class LinkAccess implements PublicLinks.OpenLink {
   private static final Logger LOG = LoggerFactory.getLogger(LinkAccess.class);
   static final int PAGE_ENTRIES = 200;
@@ -50,7 +53,13 @@ final class LinkAccess implements PublicLinks.OpenLink {
   private final StoredLink link;
   private final Target target;
   private final Caller visitor;
+
+  /// A temporary token that the visitor can send instead of the link's password, or an empty string
+  /// if the link has no password.
   private final String pass;
+
+  /// Counts a download that doesn't ask for the whole version. The store counts whole downloads
+  /// itself.
   private final Consumer<ObjectInfo> partialDownloadCounter;
 
   LinkAccess(
@@ -97,6 +106,8 @@ final class LinkAccess implements PublicLinks.OpenLink {
                 .fullName());
   }
 
+  /// Returns the time until which the retention settings keep the file, if that is before the link
+  /// expires.
   @Override
   public Optional<Long> fileEndMillis() {
     if (target.folder()) {
@@ -219,9 +230,10 @@ final class LinkAccess implements PublicLinks.OpenLink {
     return plan;
   }
 
-  /// Returns whether the visitor may receive chunk tokens, which storage nodes trust until they
-  /// expire. This is checked after creating the tokens, which can take as long as a leader
-  /// election.
+  /// Returns whether the visitor may receive chunk tokens, with which a client reads directly from
+  /// storage nodes. Those nodes trust a token until it expires. The link is therefore checked after
+  /// the tokens are created, which can take as long as a leader election. Links to several files
+  /// (which have a `role`) never get tokens.
   private boolean mayHaveTokens() {
     return link.role().isEmpty()
         && !link.expired(now() + Grants.VISITOR_LIFETIME.toMillis())
@@ -300,6 +312,8 @@ final class LinkAccess implements PublicLinks.OpenLink {
         });
   }
 
+  /// Records that a request has ended, and refunds the bytes that were charged to its download but
+  /// not sent.
   private void refundUnsentBytes(long number, long unsentBytes) {
     try {
       var _ =

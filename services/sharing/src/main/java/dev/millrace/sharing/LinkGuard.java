@@ -16,7 +16,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/// Decides who may use a link. Nothing is cached, so a change takes effect at once. Thread-safe.
+/// Decides whether a visitor may use a share link, by checking its token, expiry, download limit
+/// and password, and its creator's current permissions. A visitor who has entered the password
+/// receives a pass, which is a temporary token that replaces it. Nothing is cached, so a change
+/// takes effect at once. Thread-safe.
 public final class LinkGuard implements PublicLinks {
   private final Links links;
   private final PasswordThrottle throttle;

@@ -83,8 +83,8 @@ public final class LinkMoves implements MoveParticipant {
         .filter(links::permitted);
   }
 
-  /// What happens to a link. A link to several files has a record for each, and those that change
-  /// in the same way are reported as one effect.
+  /// Describes what a move does to a link. A link to several files has one record per file, and the
+  /// records that change in the same way are reported as one effect.
   private record Change(String linkId, Outcome outcome, String what) {
     Effect effect(List<StoredLink> items) {
       String others = items.size() > 1 ? "and " + (items.size() - 1) + " more " : "";
@@ -109,6 +109,8 @@ public final class LinkMoves implements MoveParticipant {
             "will stop working, because its creator isn't allowed to share files at the destination");
   }
 
+  /// Returns whether the grant that lets the link's creator share the files moves together with
+  /// them.
   private boolean rightsFollow(Move move, StoredLink link) {
     KeyScope scope = link.target().scope();
     return !move.leaveRights()
@@ -154,6 +156,7 @@ public final class LinkMoves implements MoveParticipant {
     return effects;
   }
 
+  /// Returns whether a link to `link` will cover any of the renamed files at their destination.
   private boolean reaches(KeyScope link, Renamed rename) {
     return link.covers(rename.to())
         || (rename.to().covers(link)

@@ -69,8 +69,8 @@ final class LinkToken {
     return same(hash(), hash);
   }
 
-  /// Returns a pass, valid for 12 hours, that proves that a visitor knew the password. It is
-  /// derived from the password's salted hash, which visitors don't have.
+  /// Returns a pass: a temporary token, valid for 12 hours, which proves that a visitor knew the
+  /// link's password. It is derived from the password's salted hash, which visitors don't have.
   String pass(String passwordHash, long nowMillis) {
     return signed(passwordHash, Long.toString(nowMillis + PASS_MILLIS));
   }

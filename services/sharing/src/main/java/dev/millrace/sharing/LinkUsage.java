@@ -28,10 +28,14 @@ record LinkUsage(long downloads, List<Download> resumable) {
   /// An upper bound for the data in the socket buffers at both ends.
   private static final long IN_FLIGHT_BYTES = 16 << 20;
 
-  /// A client that resumes has received at least a packet, or half of a smaller file.
+  /// The amount that a resuming client is assumed to have received already: about one packet. If
+  /// half of the file is less than this, half of the file is assumed instead.
   private static final long ARRIVED_BYTES = 1024;
 
+  /// One download, which may consist of several range requests.
+  ///
   /// @param number the download's sequence number within the link, starting at 1
+  /// @param chargedBytes how much of the download's byte budget has been used
   /// @param complete whether a request has finished after at least the file's size had been sent in
   ///   total
   record Download(

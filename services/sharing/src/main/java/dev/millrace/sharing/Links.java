@@ -58,8 +58,9 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/// Implements the operations that create, list, change and revoke links. Thread-safe. See decision
-/// 44.
+/// Implements the operations that create, list, change and revoke links. A link is a public
+/// download link, an upload link, or a share with one account. A bundle is a link to several files,
+/// stored as a head record and one member record per file. Thread-safe. See decision 44.
 public final class Links {
   private static final int PAGE_LINKS = 100;
   private static final int SEARCHED_LINKS = 200;
@@ -148,7 +149,8 @@ public final class Links {
     records.change(KIND.replace(read, read.value().with(usage)));
   }
 
-  /// Fails with UNSUPPORTED in a cluster whose upgrade is not finished.
+  /// Stores an upload link's record of senders and folders. Fails with `UNSUPPORTED` in a cluster
+  /// whose upgrade is not finished.
   void store(Row<StoredLink> read, UploadVisitors arrivals) {
     records.requireFormat(FeatureFormat.RELEASE_05);
     records.change(KIND.replace(read, read.value().with(arrivals)));
@@ -202,7 +204,8 @@ public final class Links {
         .toList();
   }
 
-  /// Counts the result of [#working], in which a link to several files appears once for each file.
+  /// Counts the distinct links in a list returned by [#working], in which a link to several files
+  /// appears once for each file.
   public int count(List<Link> working) {
     return (int)
         working.stream()

@@ -17,13 +17,16 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 
-/// The catalog record of a link, keyed by its id.
+/// The catalog record of a download link, an upload link or a share with one account, keyed by its
+/// id.
 ///
-/// @param recipient present for a share with one account, which no token opens
-/// @param uploads present for an upload link
-/// @param role present for the records of a bundle
+/// @param secret the hash and the encrypted copy of the token in the link's URL
+/// @param recipient present for a share with one account, which can't be opened with a token
+/// @param uploads the limits of an upload link and how much of them is used; empty for other links
+/// @param role present for the records of a bundle (a link to several files)
 /// @param arrivals present once an upload link has received a sender's name or a folder
-/// @param refusedMillis when the link last rejected a file for lack of space; from format 11 on
+/// @param refusedMillis when the link last rejected a file for lack of space; stored from data
+///   format 11 on
 record StoredLink(
     Secret secret,
     String userId,
@@ -182,7 +185,8 @@ record StoredLink(
     return edit(it -> it.refusedMillis = Optional.of(millis));
   }
 
-  /// Describes the link for a person, without an article.
+  /// Describes the link for use in a message, such as "link of ann to lab/a.txt". The caller adds
+  /// the article.
   String label() {
     String name = Text.printable(target.scope().toString());
     return recipient
@@ -191,6 +195,8 @@ record StoredLink(
   }
 
   /// Describes the link for the audit log.
+  ///
+  /// @param below the path that was accessed within the link's folder, or an empty string
   String subject(String id, String below) {
     return id + " " + target.bucket + "/" + target.path + below;
   }

@@ -35,16 +35,18 @@ import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// Stores a visitor's files in the folder of an upload link.
+/// Stores a visitor's files in the folder of an upload link. The link's allowance limits the number
+/// of files and bytes that it accepts.
 ///
-/// A file is charged to the link before its first byte is read, so that concurrent uploads can't
-/// exceed the allowance together. The charge is refunded if nothing was stored.
+/// A file is charged to the allowance before its first byte is read, so that concurrent uploads
+/// can't exceed the allowance together. The charge is refunded if nothing was stored.
 record UploadLink(
     Links links, String id, StoredLink.Target target, Allowance granted, Caller visitor)
     implements PublicLinks.Inbox {
   private static final int NAME_BYTES = 255;
 
-  /// The minimum interval between rejections recorded for the link's owner.
+  /// The minimum interval between recording two rejected files in the link's record, where the
+  /// link's owner sees them.
   private static final Duration REFUSALS_APART = Duration.ofMinutes(10);
 
   /// Matches path separators, control characters, bidirectional text controls, and names made only
@@ -163,7 +165,8 @@ record UploadLink(
           LinkErrors.hidingNames(
               () -> links.parts().files().put(put, new SequenceInputStream(body, end)));
     } catch (MillraceException e) {
-      // A commit that got no response may still have been executed.
+      // Refund the charge unless the file may have been stored: a commit that got no response may
+      // still have been executed.
       if (!end.passed || !e.code().isOutage()) {
         var _ = LinkErrors.hidingNames(() -> charge(-1, -sizeBytes));
       }
@@ -205,9 +208,11 @@ record UploadLink(
     return BAD_NAME.matcher(name).find() || name.getBytes(UTF_8).length > NAME_BYTES;
   }
 
-  /// Adds a number to the outermost folder's name unless the folder is new or belongs to this
-  /// upload. A visitor therefore never adds to an existing folder, which may have its own readers
-  /// and rules.
+  /// Returns the folder to store a file in. If its outermost folder already exists and wasn't
+  /// created by this upload, a number is added to the name. A visitor therefore never adds to an
+  /// existing folder, which may have its own readers and rules.
+  ///
+  /// @param upload identifies the upload by its sender and batch
   private String ownFolder(String folder, String upload) {
     if (folder.isEmpty()) {
       return "";

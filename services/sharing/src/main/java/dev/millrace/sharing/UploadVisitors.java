@@ -8,10 +8,12 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/// The recent visitors of an upload link and the folders that they created, newest first.
+/// The recent visitors of an upload link (a link through which people without an account send
+/// files), and the folders that they created. Both lists are ordered newest first.
 ///
-/// @param folders one entry per folder that a visitor created, made of the digests of its name and
-///   of the upload
+/// @param senders the names that the visitors gave
+/// @param folders one entry per folder that a visitor created: the digest of the folder's name,
+///   followed by the digest of the id of the upload that created it
 record UploadVisitors(List<String> senders, List<String> folders) {
   static final UploadVisitors NONE = new UploadVisitors(List.of(), List.of());
 
@@ -38,8 +40,8 @@ record UploadVisitors(List<String> senders, List<String> folders) {
     return folders.contains(digest(name) + digest(upload));
   }
 
-  /// Returns whether any upload has claimed this folder name. Its first file may not have arrived
-  /// yet.
+  /// Returns whether any upload has reserved this folder name. The folder's first file may not have
+  /// arrived yet.
   boolean isClaimed(String name) {
     String start = digest(name);
     return folders.stream().anyMatch(it -> it.startsWith(start));

@@ -41,7 +41,7 @@ public record GroupRules(List<String> users, List<String> administrators, List<M
         mappings.stream().map(line -> Mapping.parse(line).orElseThrow()).toList());
   }
 
-  /// All external groups that a rule names.
+  /// Returns all external groups that these rules mention.
   List<String> named() {
     return Stream.of(users, administrators, mappings.stream().map(Mapping::external).toList())
         .flatMap(List::stream)

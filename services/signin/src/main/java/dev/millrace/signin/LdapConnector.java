@@ -16,8 +16,8 @@ import java.util.List;
 import java.util.Set;
 import javax.net.ssl.SSLSocketFactory;
 
-/// Connects to the first of a directory's servers that responds, and tries that server first the
-/// next time. Thread-safe.
+/// Connects to the first of the configured LDAP servers that responds. Servers that fail move to
+/// the end of the list, so the one that responded is tried first next time. Thread-safe.
 public final class LdapConnector {
   private static final int CONNECT_MILLIS = 5_000;
   private static final int RESPONSE_MILLIS = 10_000;
@@ -33,8 +33,8 @@ public final class LdapConnector {
           ResultCode.BUSY,
           ResultCode.UNAVAILABLE);
 
-  /// The first requests on a new, anonymous connection. If the step succeeds, it owns the
-  /// connection.
+  /// A callback that makes the first requests on a new, anonymous connection. If it returns
+  /// normally, it is responsible for closing the connection.
   @FunctionalInterface
   interface Step<R> {
     R on(LDAPConnection connection) throws LDAPException;
@@ -45,7 +45,7 @@ public final class LdapConnector {
   @GuardedBy("this")
   private final List<String> servers;
 
-  /// Makes no connection yet.
+  /// Creates a connector without connecting yet.
   public LdapConnector(SignInSettings settings) {
     this.settings = settings;
     this.servers = new ArrayList<>(settings.list(SignInKey.LDAP_URL));

@@ -30,8 +30,8 @@ import java.util.stream.Stream;
 public final class LdapDirectory implements AutoCloseable {
   private static final String ACTIVE_DIRECTORY_CAPABILITY = "1.2.840.113556.1.4.800";
 
-  /// The search size limit. Two matches prove that a name isn't unique, and the rest allows for
-  /// their copies in a compat tree.
+  /// The search size limit. Two matches would be enough to prove that a name isn't unique, but
+  /// FreeIPA can also return duplicates of each entry from its `cn=compat` tree.
   private static final int MAX_MATCHES = 10;
 
   /// FreeIPA shows this id to an ordinary search account, and hides `entryUUID`.
@@ -43,7 +43,7 @@ public final class LdapDirectory implements AutoCloseable {
 
   /// A person found in the directory, with the DN of their entry.
   ///
-  /// @param subjects all ids that the entry exposes; `person` has the first
+  /// @param subjects all permanent ids that the entry exposes. The first is the subject of `person`
   public record Found(String dn, ExternalPerson person, List<String> subjects) {}
 
   private final SignInSettings settings;
@@ -138,7 +138,8 @@ public final class LdapDirectory implements AutoCloseable {
             base);
   }
 
-  /// What is wrong with the groups that the settings name.
+  /// Returns warnings about configured groups that the directory doesn't have, or whose names are
+  /// ambiguous.
   public List<String> warnings() {
     return groups.warnings();
   }
@@ -163,8 +164,8 @@ public final class LdapDirectory implements AutoCloseable {
         .map(found -> read(found.getFirst()));
   }
 
-  /// The person with this [ExternalPerson#subject]. Fails when the directory hides ids of that
-  /// kind.
+  /// Finds the person with this permanent id ([ExternalPerson#subject]). Fails if the directory
+  /// hides that id attribute from the search account.
   public Optional<Found> bySubject(String subject) {
     String attribute = subject.startsWith(IPA_SUBJECT) ? IPA_ID : idAttribute();
     Filter filter =
@@ -316,8 +317,8 @@ public final class LdapDirectory implements AutoCloseable {
     return Objects.requireNonNull(result.getSearchEntries());
   }
 
-  /// Removes FreeIPA's duplicates of people and groups under `cn=compat`, which show neither locks
-  /// nor expiry dates.
+  /// Removes FreeIPA's duplicates of people and groups under `cn=compat`, which show neither
+  /// account locks nor expiry dates.
   static List<SearchResultEntry> withoutCopies(List<SearchResultEntry> entries, String context) {
     return entries.stream().filter(entry -> !isCopy(entry.getDN(), context)).toList();
   }

@@ -83,7 +83,8 @@ final class LdapGroups {
         .collect(Collectors.toSet());
   }
 
-  /// Everyone has a primary group, so the attribute is missing only when it is hidden.
+  /// Returns the SIDs of all of a person's Active Directory groups. Everyone has a primary group,
+  /// so a missing `tokenGroups` attribute means that the search account may not read it.
   private Set<String> tokenGroups(Entry person) throws LDAPException {
     Entry entry = connection.getEntry(person.getDN(), "tokenGroups");
     if (entry == null || !entry.hasAttribute("tokenGroups")) {

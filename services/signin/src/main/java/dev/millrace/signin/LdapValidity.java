@@ -30,8 +30,8 @@ record LdapValidity(Entry entry, boolean activeDirectory) {
   /// Active Directory counts time from 1601, in units of 100 ns.
   private static final long MILLIS_FROM_1601_TO_1970 = 11_644_473_600_000L;
 
-  /// OpenLDAP's value for a lock by an administrator. A lockout after wrong passwords doesn't mean
-  /// that the person has left.
+  /// OpenLDAP's value for a permanent lock by an administrator. Other values mean a lockout after
+  /// wrong passwords, which is ignored because it doesn't mean that the person has left.
   private static final String LOCKED_FOR_GOOD = "000001010000Z";
 
   /// Whether the account is neither locked nor expired. Fails as described in [ProviderFailures] if
@@ -43,14 +43,16 @@ record LdapValidity(Entry entry, boolean activeDirectory) {
     if (activeDirectory && !entry.hasAttribute("userAccountControl")) {
       throw LdapDirectory.hidden(entry, "userAccountControl");
     }
-    // Each account has this attribute, but a global catalog has no copy of it.
+    // Every Active Directory account has this attribute, but a global catalog server doesn't
+    // replicate it.
     if (activeDirectory && !entry.hasAttribute("accountExpires")) {
       throw ProviderFailures.of(
           "directory",
           "it does not show accountExpires of " + entry.getDN(),
           "use port 636 or 389 and not the global catalog, and let the search account read this attribute");
     }
-    // In FreeIPA, one permission covers a principal's name, expiry and lock.
+    // In FreeIPA, one permission covers reading a principal's name, expiry and lock. If the name is
+    // hidden, a lock would be hidden too.
     if (entry.hasObjectClass("ipaObject")
         && entry.hasObjectClass("krbPrincipalAux")
         && !entry.hasAttribute("krbPrincipalName")) {
@@ -65,7 +67,8 @@ record LdapValidity(Entry entry, boolean activeDirectory) {
         || "true".equalsIgnoreCase(entry.getAttributeValue("nsAccountLock"));
   }
 
-  /// Zero means "never" to Active Directory, SSSD and Kerberos.
+  /// Returns whether the account is outside its validity period. Zero means "never" to Active
+  /// Directory, SSSD and Kerberos.
   private boolean isExpired(long nowMillis) {
     long today = Duration.ofMillis(nowMillis).toDays();
     return number("accountExpires")

@@ -41,7 +41,8 @@ final class OpenIdCalls {
       return values.get(name) instanceof Number number ? number.longValue() : otherwise;
     }
 
-    /// The first of these fields that has text; empty if none has.
+    /// Returns the value of the first of these fields that holds non-empty text, or an empty string
+    /// if none does.
     String first(String... names) {
       return Stream.of(names)
           .map(this::text)

@@ -8,9 +8,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
-/// A person as described by an OpenID provider's claims.
+/// A person as described by the claims in an OpenID provider's token. A *subject* is a permanent id
+/// for the person at that provider.
 ///
-/// @param person has the preferred subject, to which an account should be linked
+/// @param person the person's details, with the preferred subject, to which an account should be
+///   linked
 /// @param subjects all subjects to which an account may already be linked. The first is the `sub`
 ///   claim, and the others have the form `CLAIM=VALUE`
 /// @param thin whether the groups claim is missing, so that the groups are unknown
@@ -21,7 +23,8 @@ public record OpenIdPerson(
     subjects = List.copyOf(subjects);
   }
 
-  /// Reads verified claims. It fails with UNAUTHENTICATED.
+  /// Builds a person from verified claims. Fails with UNAUTHENTICATED if the provider omitted the
+  /// groups because there are too many, or if a subject claim is invalid.
   static OpenIdPerson of(String issuer, Fields claims, SignInSettings settings) {
     String groups = settings.text(SignInKey.OIDC_GROUPS_CLAIM);
     if (lacksGroups(claims, settings)

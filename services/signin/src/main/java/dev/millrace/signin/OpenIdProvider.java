@@ -80,7 +80,7 @@ public final class OpenIdProvider {
   private final CachedDocument<Fields> metadata;
   private final WebTokens tokens;
 
-  /// Makes no connection yet.
+  /// Creates a client without contacting the provider yet.
   public OpenIdProvider(SignInSettings settings, Clock clock) {
     this.settings = settings;
     this.clientId = settings.text(SignInKey.OIDC_CLIENT_ID);
@@ -131,10 +131,12 @@ public final class OpenIdProvider {
     proveClient(redirectUri);
   }
 
-  /// Tests the client secret by redeeming a made-up code, which works because providers check the
-  /// client before the code. An error such as `invalid_request` could refer to either. It is taken
-  /// to refer to the code if a made-up refresh token or a wrong secret produces a different error.
-  /// See `docs/design/access.md`.
+  /// Tests the client's credentials by redeeming a made-up authorization code. Providers check the
+  /// client before the code, so `invalid_grant` shows that the client was accepted.
+  ///
+  /// An error such as `invalid_request` could refer to either the client or the code. In that case,
+  /// control requests are sent with a made-up refresh token and with a wrong secret. If either gets
+  /// a different error, the first error is taken to be about the code. See `docs/design/access.md`.
   private void proveClient(String redirectUri) {
     Map<String, String> form = codeForm(MADE_UP, redirectUri, MADE_UP);
     Response response = post(TOKEN_ENDPOINT, form);
@@ -211,7 +213,8 @@ public final class OpenIdProvider {
     if (!claims.text("nonce").equals(digest("nonce " + seed))) {
       throw WebTokens.refusal("it belongs to another sign-in");
     }
-    // A token that expires with the provider's session would be rejected after every working day.
+    // Don't keep a refresh token that expires with the user's session at the provider. It would be
+    // rejected after every working day.
     boolean endsWithSession =
         response.number("refresh_expires_in", 0) > 0 && !response.text("scope").contains(OFFLINE);
     var person = person(withUserInfo(claims, response));
@@ -389,7 +392,8 @@ public final class OpenIdProvider {
     return tokens.verify(token, metadata.get(METADATA_KEPT).text("issuer"), audiences);
   }
 
-  /// Some providers keep names and groups out of the ID token.
+  /// Adds the claims from the provider's userinfo endpoint if any are missing, because some
+  /// providers keep names and groups out of the ID token.
   private Fields withUserInfo(Fields claims, Fields response) {
     if (!OpenIdPerson.isIncomplete(claims, settings)
         || metadata.get(METADATA_KEPT).text("userinfo_endpoint").isEmpty()) {

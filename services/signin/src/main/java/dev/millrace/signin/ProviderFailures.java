@@ -6,8 +6,9 @@ import dev.millrace.base.Text;
 import java.net.UnknownHostException;
 import java.security.cert.CertificateException;
 
-/// Builds the errors for a directory or provider that gave no usable response. Such an error has
-/// the code CONFIGURATION, is meant for an administrator, and says nothing about the user.
+/// Builds the errors for an LDAP directory or OpenID Connect provider that gave no usable response.
+/// Such an error has the code `CONFIGURATION`, is meant for an administrator, and says nothing
+/// about the user.
 final class ProviderFailures {
   private static final int REASON_CHARS = 300;
 
@@ -18,7 +19,10 @@ final class ProviderFailures {
         ErrorCode.CONFIGURATION, what + ": " + Text.printable(why, REASON_CHARS) + ": " + remedy);
   }
 
-  /// Returns the failure for a connection that could not be made.
+  /// Returns the error for a connection that could not be made.
+  ///
+  /// @param address the setting that holds the server's address
+  /// @param authority the setting that holds the server's CA certificate
   static MillraceException ofConnection(
       String what, Exception failure, SignInKey address, SignInKey authority) {
     Throwable cause = failure;

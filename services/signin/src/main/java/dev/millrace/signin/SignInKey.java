@@ -5,7 +5,8 @@ import java.util.List;
 import java.util.Optional;
 
 /// The settings for signing in. The console's form, `millrace sign-in`, `millrace.toml` and the
-/// reference page are all made from this list. Paths are stored, so they never change.
+/// reference page are all generated from this list. A setting's path, such as `ldap.url`, is the
+/// name under which its value is stored, so it must never change.
 public enum SignInKey {
   SECOND_FACTOR(
       "sign-in.second-factor",
@@ -176,7 +177,7 @@ public enum SignInKey {
       "Days without a sign-in",
       "If a user hasn't signed in for this many days, their keys, tokens and links are suspended until they sign in again.");
 
-  /// The form of a value. The entries of a list or a mapping are lines.
+  /// The type of a setting's value. A list or a mapping has one entry per line.
   enum Type {
     TEXT,
     SECRET,
@@ -228,7 +229,7 @@ public enum SignInKey {
     return values.split("\\|", 2)[0];
   }
 
-  /// The words that a setting allows, if it is a choice.
+  /// Returns the allowed values of a choice setting, or an empty list for other types.
   public List<String> choices() {
     return type == Type.CHOICE ? List.of(values.split("\\|", -1)) : List.of();
   }

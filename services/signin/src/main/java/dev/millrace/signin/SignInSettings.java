@@ -27,10 +27,11 @@ public final class SignInSettings {
     this.values = Map.copyOf(values);
   }
 
-  /// Returns these settings with other values for some paths. An empty value stands for the
+  /// Returns a copy of these settings with some values changed. An empty value restores the
   /// default.
   ///
-  /// @throws MillraceException INVALID_ARGUMENT, naming the key
+  /// @param changes the new values, by setting path, such as `ldap.url`
+  /// @throws MillraceException `INVALID_ARGUMENT`, with the setting's path in the message
   public SignInSettings with(Map<String, String> changes) {
     Map<SignInKey, String> next = new HashMap<>(values);
     changes.forEach((path, given) -> {

@@ -12,8 +12,8 @@ import java.util.OptionalLong;
 import java.util.stream.LongStream;
 import javax.crypto.Mac;
 
-/// Time-based one-time passwords (RFC 6238) as authenticator apps make them: HMAC-SHA1, six digits,
-/// and steps of 30 seconds. Pure.
+/// Computes time-based one-time passwords (RFC 6238) as authenticator apps do: HMAC-SHA1, six
+/// digits, and steps of 30 seconds. The methods have no side effects.
 public final class Totp {
   public static final int SECRET_BYTES = 20;
   private static final long STEP_MILLIS = 30_000;
@@ -23,7 +23,8 @@ public final class Totp {
 
   /// Verifies a code, and returns its time step if it is valid. The clocks may differ by one step.
   ///
-  /// @param usedStep codes from this step and earlier ones are rejected
+  /// @param usedStep the step of the last code that was accepted. Codes from this step and earlier
+  ///   ones are rejected, so that no code can be used twice
   public static OptionalLong verify(byte[] secret, String code, long nowMillis, long usedStep) {
     long step = nowMillis / STEP_MILLIS;
     return LongStream.rangeClosed(Math.max(step - 1, usedStep + 1), step + 1)
@@ -49,7 +50,8 @@ public final class Totp {
     return "otpauth://totp/Millrace:" + account + "?secret=" + base32(secret) + "&issuer=Millrace";
   }
 
-  /// Base 32 (RFC 4648) of a multiple of five bytes.
+  /// Encodes bytes in Base32 (RFC 4648). The length must be a multiple of five, so no padding is
+  /// needed.
   public static String base32(byte[] bytes) {
     Check.that(bytes.length % 5 == 0, "%d bytes", bytes.length);
     var number = new BigInteger(1, bytes);

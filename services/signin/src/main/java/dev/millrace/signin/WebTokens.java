@@ -33,7 +33,8 @@ import java.util.function.Supplier;
 final class WebTokens {
   private static final int TOKEN_CHARS = 100_000;
 
-  /// A key that the provider has withdrawn is accepted for at most this time.
+  /// How long the provider's keys are cached. A key that the provider has withdrawn is accepted for
+  /// at most this long.
   private static final Duration KEYS_KEPT = Duration.ofMinutes(5);
 
   /// A token with an unknown key causes the keys to be refetched, but at most this often.
@@ -75,7 +76,7 @@ final class WebTokens {
     processor.setJWSKeySelector(
         new JWSVerificationKeySelector<>(
             JWSAlgorithm.Family.SIGNATURE, (selector, _) -> select(selector)));
-    // A token with the claim `events` reports a logout.
+    // Reject tokens that have the `events` claim, because they are logout notifications.
     processor.setJWTClaimsSetVerifier(
         new DefaultJWTClaimsVerifier<>(
             new HashSet<>(audiences),

@@ -52,8 +52,8 @@ public interface CatalogBackup {
   Checkpoint exportCheckpoint(Path folder);
 
   /// Returns the committed entries after `index`, up to about `limitBytes`, but at least one if
-  /// there is any. The next checkpoint keeps the entries that follow them in the log, unless the
-  /// disk is short of space.
+  /// there is any. The entries that follow the returned ones stay in the log when the next
+  /// checkpoint purges it, unless the disk is short of space.
   ///
   /// @throws dev.millrace.base.MillraceException UNAVAILABLE, IO_ERROR
   Since entriesSince(long index, long limitBytes);

@@ -8,16 +8,16 @@ import dev.millrace.model.NodeId;
 import java.nio.file.Path;
 import java.time.Duration;
 
-/// The configuration of a catalog.
+/// The configuration of a catalog, which is replicated with the Raft library Apache Ratis.
 ///
 /// @param folder the folder for all of the catalog's files. It is created if necessary
 /// @param self this node's id
 /// @param voters how the voters are determined, which decides whether Ratis' record of them may be
 ///   deleted
 /// @param freeReserveBytes the disk space that ordinary commands must leave free. Deletes may use
-///   it, except for what the log and the tables need for their own maintenance. A file of up to 32
-///   MiB reserves that part in case other programs fill the disk. [#DEFAULT_FREE_RESERVE] means 256
-///   MiB, but never more than an eighth of the disk
+///   this reserve, except for the part that the log and the tables need for their own maintenance.
+///   A placeholder file of up to 32 MiB holds that part, in case other programs fill the disk.
+///   [#DEFAULT_FREE_RESERVE] means 256 MiB, but never more than an eighth of the disk
 /// @param checkpointEntries the number of log entries that triggers a checkpoint
 /// @param checkpointBytes the total size of log entries that triggers a checkpoint
 /// @param checkpointInterval the time after which a checkpoint is taken if there has been any entry

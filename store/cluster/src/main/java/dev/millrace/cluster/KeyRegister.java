@@ -3,13 +3,13 @@ package dev.millrace.cluster;
 import dev.millrace.wire.crypto.KeyFingerprint;
 
 /// Reads and changes the catalog's record of which master key is in use. An instance is valid for
-/// one term. Thread-safe.
+/// one Raft term of the leader. Thread-safe.
 public interface KeyRegister {
   /// Returns the key in use according to the cluster map. Does not block.
   KeyFingerprint keyInUse();
 
-  /// Confirms the leader's term, and returns the key in use. Afterwards, an earlier [#useKey] call
-  /// that failed can no longer take effect.
+  /// Confirms that this node is still the leader, and returns the key in use. Afterwards, an
+  /// earlier [#useKey] call that failed with an unknown outcome can no longer take effect.
   KeyFingerprint settledKey();
 
   /// Records a new master key. This revokes all join tokens and client keys, because someone with

@@ -14,7 +14,7 @@ import java.util.Set;
 /// valid for one term. Changes go through the Raft log, and are visible in the cluster map when the
 /// call returns. Thread-safe.
 public interface MemberRegistry {
-  /// All members. Does not block.
+  /// Returns the status of all members. Does not block.
   List<NodeStatus> nodes();
 
   /// Whether more than half of the storage nodes disappeared at the same time and are still lost.
@@ -33,6 +33,7 @@ public interface MemberRegistry {
         .anyMatch(status -> status.member().id().equals(node) && status.contact().busy() > 0);
   }
 
+  /// Sets a node's administrative state, such as whether it is being drained.
   void setStanding(NodeId node, Standing standing);
 
   void setRoles(NodeId node, Set<Role> roles);

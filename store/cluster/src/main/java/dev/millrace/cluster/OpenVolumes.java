@@ -28,8 +28,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Leases volumes to writers on a standalone node, keeping a few volumes open for each storage
-/// policy. Thread-safe if its random generator is.
+/// Leases volumes to writers on a standalone node. A volume is a group of chunks stored on the same
+/// nodes, and it is open while it accepts new chunks. This class keeps a few volumes open for each
+/// storage policy. Thread-safe if its random generator is.
 ///
 /// After a restart, it reuses the volumes that the catalog lists as open. New volumes are created
 /// on demand, on the nodes that [VolumePlacement] chooses.

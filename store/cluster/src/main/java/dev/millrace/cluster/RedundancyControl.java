@@ -16,7 +16,7 @@ public interface RedundancyControl {
   /// @throws dev.millrace.base.MillraceException PRECONDITION_FAILED if it can't
   void admit(StoragePolicy policy);
 
-  /// Starts moving all volumes off a node. When that is done, the node's standing becomes DRAINED.
+  /// Starts moving all volumes off a node. When that is done, the node is marked as `DRAINED`.
   ///
   /// @throws dev.millrace.base.MillraceException PRECONDITION_FAILED if its data doesn't fit on the
   ///   other nodes

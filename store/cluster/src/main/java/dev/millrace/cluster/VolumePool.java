@@ -15,7 +15,9 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
-/// The open volumes of one storage policy, which are handed out in rotation. Thread-safe.
+/// The open volumes of one storage policy, which are handed out to writers in rotation. A volume is
+/// a group of chunks stored on the same nodes, and it is open while it accepts new chunks.
+/// Thread-safe.
 ///
 /// When there are too few, a single thread fetches more on behalf of all writers. The lock isn't
 /// held during that time, so writers that can use an existing volume don't wait.

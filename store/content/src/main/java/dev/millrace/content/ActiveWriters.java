@@ -9,8 +9,9 @@ import java.util.IdentityHashMap;
 import java.util.Optional;
 import java.util.Set;
 
-/// Tracks the start times of the writers in progress. The orphan sweep needs them, because a chunk
-/// that no version references may belong to a writer that hasn't finished. Thread-safe.
+/// Tracks the start times of the writers in progress. The deletion of orphaned chunks needs them,
+/// because a chunk that no version references may belong to a writer that hasn't finished.
+/// Thread-safe.
 final class ActiveWriters {
   /// One writer; compared by identity.
   static final class Handle {

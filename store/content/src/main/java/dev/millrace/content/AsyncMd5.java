@@ -11,9 +11,9 @@ import java.util.Deque;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
-/// Computes the MD5 of one stream in the background, in order. Each executor task digests a single
-/// step, so that many streams share a few threads fairly. The number of queued steps is bounded
-/// because each holds a buffer.
+/// Computes the MD5 of one stream in the background, in order. The caller queues ranges of bytes,
+/// called steps. Each executor task digests a single step, so that many streams share a few threads
+/// fairly. The queue can't grow without limit, because each step holds one of the writer's buffers.
 final class AsyncMd5 {
   /// An incremental MD5 computation.
   interface Digest {
@@ -35,6 +35,8 @@ final class AsyncMd5 {
     }
   }
 
+  /// A range of a buffer that is waiting to be digested.
+  ///
   /// @param after runs when the step is done, on the MD5 thread
   @SuppressWarnings("ArrayRecordComponent") // bulk bytes, lent; never compared
   private record Step(byte[] buffer, int from, int to, Runnable after) {}

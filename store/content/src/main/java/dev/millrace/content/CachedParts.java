@@ -10,7 +10,9 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// Records which node has cached each part of a file. Not thread-safe while parts are being added.
+/// Records which storage node has cached each part of a popular file, so that readers can spread
+/// their requests. A part is a fixed-size range of frames within a chunk. Not thread-safe while
+/// parts are being added.
 final class CachedParts {
   private final Map<ChunkId, Map<Integer, NodeId>> nodes = new ConcurrentHashMap<>();
 
@@ -33,7 +35,7 @@ final class CachedParts {
     return frames;
   }
 
-  /// The node that has cached all frames of a run, if there is one.
+  /// Returns the node that has cached all frames in a range, if there is one.
   Optional<NodeId> find(ChunkReads.Run run) {
     int first = run.firstFrame() - run.firstFrame() % PartCalls.FRAMES;
     return run.firstFrame() + run.frameCount() > first + PartCalls.FRAMES

@@ -18,7 +18,8 @@ interface ChunkAllocator {
   /// the same id and data key must never be used for two plaintexts, and a member that reported a
   /// failure may have stored the chunk anyway.
   ///
-  /// @param recovery the chunk's encrypted recovery header
+  /// @param recovery the chunk's encrypted recovery header, from which a lost catalog can be
+  ///   rebuilt
   record Placement(ChunkId id, Volume volume, Bytes recovery) {}
 
   /// Fails if no chunk can be placed at all. A writer calls this before it accepts more input.

@@ -31,8 +31,8 @@ import java.util.concurrent.ConcurrentHashMap;
 /// 2. along a chain once it is complete;
 /// 3. directly from the writer, so that a failure is always attributed to the right member.
 final class ChunkChain {
-  /// One chain in this many runs in reverse order, which helps to tell a slow member from its
-  /// successor.
+  /// Every 16th chain runs in reverse order. A slow member also delays the members after it, so
+  /// varying the order helps to identify which one is slow.
   private static final int REVERSED_ONE_IN = 16;
 
   private final ReplicaWriter replicaWriter;
@@ -96,8 +96,8 @@ final class ChunkChain {
 
   private List<MemberFailure> round(List<NodeId> order, boolean chained) {
     List<NodeId> due = order.stream().filter(this::lacks).toList();
-    // Element i is the source for member i: the nearest earlier member that accepted the chunk.
-    // There is one extra element at the end.
+    // `sources[i]` is the node from which member i gets the chunk: the nearest earlier member that
+    // accepted it. The list has one extra element, which the last member completes.
     List<CompletableFuture<Optional<NodeId>>> sources = new ArrayList<>();
     sources.add(
         CompletableFuture.completedFuture(

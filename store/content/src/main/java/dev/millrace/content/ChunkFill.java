@@ -8,8 +8,8 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
 /// Tracks how many frames of a chunk's buffer have been filled and digested, and may therefore be
-/// encrypted and sent. The last frame counts only once the writer has accepted the whole chunk.
-/// Thread-safe.
+/// encrypted and sent while the rest is still arriving. A frame is the unit in which a chunk is
+/// encrypted. The last frame counts only once the writer has accepted the whole chunk. Thread-safe.
 final class ChunkFill {
   /// How long a chunk may go without new frames before it counts as stalled. Members reserve memory
   /// for a chunk that they are receiving, so they don't wait longer than this.

@@ -15,7 +15,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/// Reads a chunk's encrypted frames from whichever member has a good copy. Thread-safe.
+/// Reads a chunk's encrypted frames from whichever node has a good copy, or from its shards if it
+/// is erasure-coded. A frame is the unit in which a chunk is encrypted and verified, and the
+/// members are the nodes that hold the chunk's volume. Thread-safe.
 final class ChunkReads {
   private final VolumeRows rows;
   private final StorageNodes nodes;
@@ -75,8 +77,8 @@ final class ChunkReads {
   @SuppressWarnings("ArrayRecordComponent") // bulk bytes, lent; never compared
   record ReadRequest(Run run, byte[] encrypted, FrameConsumer consumer, ReadTally tally) {}
 
-  /// Reads a run from one member after another until the consumer accepts it. If the consumer
-  /// rejects one member's frames, it is called again with another member's.
+  /// Reads a range of frames from one member after another until the consumer accepts them. If the
+  /// consumer rejects one member's frames, it is called again with another member's.
   ///
   /// @throws MillraceException CORRUPT_DATA, listing each member's failure, if no member has a good
   ///   copy. UNAVAILABLE if a later attempt may succeed
@@ -95,7 +97,7 @@ final class ChunkReads {
       if (row.striped() ? stripe.from(row) : read.from(row)) {
         return;
       }
-      // Repair may have moved or converted the volume since its row was read.
+      // A repair may have moved or converted the volume since it was looked up.
       row = rows.refresh(volume);
       if (row.striped() ? stripe.from(row) : read.from(row)) {
         return;

@@ -49,7 +49,7 @@ public final class ChunkRewriter {
   private static final Logger LOG = LoggerFactory.getLogger(ChunkRewriter.class);
 
   /// The number of chunks replaced by one catalog command. A leader that dies leaves at most this
-  /// many orphans.
+  /// many unreferenced new chunks behind.
   private static final int BATCH_CHUNKS = 16;
 
   /// The maximum number of versions that one step keeps in memory.
@@ -143,8 +143,8 @@ public final class ChunkRewriter {
   }
 
   private Map<Group, List<ObjectRef>> search(Map<VolumeId, Set<StoragePolicy>> volumes) {
-    // Skip the system buckets, because an upload joins the manifests of its parts as it read them
-    // earlier.
+    // Skip the system buckets. An upload builds its file from the chunk lists of its parts as it
+    // read them earlier, so those chunks must not be replaced.
     Map<BucketName, StoragePolicy> policies =
         CatalogQuery.ListBuckets.all(catalog::query)
             .filter(bucket -> !bucket.name().system())
@@ -207,7 +207,7 @@ public final class ChunkRewriter {
       }
       List<Integer> batch = due.subList(from, Math.min(due.size(), from + BATCH_CHUNKS));
       List<ChunkId> old = batch.stream().map(index -> extents.get(index).chunk()).toList();
-      // If the command fails, the orphan sweep frees the new chunks.
+      // If the command fails, the garbage collector later frees the new chunks as orphans.
       catalog.execute(new CatalogCommand.ReplaceChunks(versions, old, write(version, batch)));
       replaced.accept(old);
     }

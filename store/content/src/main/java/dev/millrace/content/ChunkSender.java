@@ -16,8 +16,8 @@ import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Encrypts one writer's chunks and sends each to all members of a volume. If a member fails, the
-/// chunk is retried on another volume. Thread-safe.
+/// Encrypts one writer's chunks and sends each to all members of a volume, which are the nodes that
+/// store it. If a member fails, the chunk is retried on another volume. Thread-safe.
 final class ChunkSender {
   private static final Logger LOG = LoggerFactory.getLogger(ChunkSender.class);
 
@@ -41,13 +41,13 @@ final class ChunkSender {
   /// Sends a chunk, and returns once it is durable on all members.
   ///
   /// @throws MillraceException the last failure, if no volume accepted the chunk. Any partial
-  ///   copies are freed, or swept later
+  ///   copies are freed now, or later by the garbage collector
   Extent send(SizedChunk sized) {
     int plainBytes = sized.position().plainBytes();
     ChunkWriteRetries write = new ChunkWriteRetries(plainBytes);
     while (true) {
-      // The leader avoids either all the listed nodes or none, so don't add slow nodes to failed
-      // ones.
+      // Avoid slow nodes only while no node has failed. The leader avoids either all the listed
+      // nodes or none, so listing both could make it choose a failed node again.
       Set<NodeId> avoid =
           write.avoid().isEmpty() && plainBytes > ReplicaWriter.SHORT_BYTES
               ? replicaWriter.latencies().slow(Clock.system().nanoTime())

@@ -10,8 +10,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/// The retry policy for one chunk. When members fail to store the chunk, it decides which nodes to
-/// avoid, how long to pause, and when to give up. Does no I/O. Not thread-safe.
+/// The retry policy for writing one chunk to the members of a volume (the nodes that store it).
+/// When members fail to store the chunk, it decides which nodes to avoid, how long to pause, and
+/// when to give up. Does no I/O. Not thread-safe.
 final class ChunkWriteRetries {
   /// The number of disk failures after which the write fails. This is a count rather than a time,
   /// because waiting doesn't fix a disk.
@@ -21,8 +22,9 @@ final class ChunkWriteRetries {
   /// because all of them may fill up at once.
   private static final int MAX_FULL_VOLUMES = 40;
 
-  /// The number of retries after a stale epoch. An epoch change isn't a fault, so it doesn't count
-  /// toward the time limit. With their pauses, these retries last about 20 seconds.
+  /// The number of retries after the writer's lease on a volume turns out to be outdated
+  /// (`STALE_EPOCH`). A change to the volume isn't a fault, so it doesn't count toward the time
+  /// limit. With their pauses, these retries last about 20 seconds.
   private static final int MAX_OLD_LEASES = 40;
 
   private final RetryPolicy retries;

@@ -16,12 +16,14 @@ import java.util.Optional;
 /// Adds a version or a delete marker only if the key's current version is the expected one.
 ///
 /// The catalog normally does this atomically in one command, but a cluster has that command only
-/// after its upgrade to format 8. Until then, the version is added, and destroyed again if it turns
-/// out to have superseded an unexpected version. That version is hidden briefly. If this process
-/// dies at that moment, it stays hidden until it is restored.
+/// after its upgrade to data format 8. Until then, the new version is added, and destroyed again if
+/// it turns out to have superseded an unexpected version. The unexpected version is then hidden
+/// briefly. If this process dies at that moment, it stays hidden until a user restores it.
 final class ConditionalVersions {
   private ConditionalVersions() {}
 
+  /// Adds the version or delete marker, and returns it.
+  ///
   /// @param current the expected current version, or empty for no condition
   /// @param adding the command that adds a version to this key
   /// @throws MillraceException INPUT_CHANGED if the current version isn't the expected one

@@ -12,8 +12,8 @@ import java.io.OutputStream;
 public interface ContentReader {
   long sizeBytes();
 
-  /// Reads `length` bytes from `position`. The range must be within the content. Only the frames
-  /// that overlap it are decrypted.
+  /// Reads `length` bytes from `position`. The range must be within the content. Content is
+  /// encrypted in fixed-size frames, and only the frames that overlap the range are decrypted.
   void read(long position, byte[] target, int offset, int length);
 
   /// The most efficient length for a [#read] at `position`. It is a multiple of the frame size.

@@ -28,8 +28,8 @@ public interface ContentStore {
   ///   be unwrapped
   ContentReader open(Stored stored);
 
-  /// Opens content for reading, using volume rows that the caller has just read from the catalog,
-  /// which saves the reader a query.
+  /// Opens content for reading, using volume records that the caller has just read from the
+  /// catalog, which saves the reader a query.
   default ContentReader open(Stored stored, List<Volume> volumes) {
     return open(stored);
   }
@@ -44,7 +44,8 @@ public interface ContentStore {
     return Optional.empty();
   }
 
-  /// Begins to write one piece of a version.
+  /// Begins to write one piece of a version. Most versions have a single piece, but a version can
+  /// be assembled from several, such as the parts of an upload.
   ContentWriter write(VersionWriteSpec writeSpec);
 
   /// Begins to write a piece that continues the MD5 of earlier pieces. Don't use `md5` again until
@@ -76,7 +77,7 @@ public interface ContentStore {
         "customer-provided key (SSE-C): this store doesn't support it: omit the key");
   }
 
-  /// Returns the means to check which chunks are known to be lost.
+  /// Returns an object that tells which chunks are known to be lost.
   default LostChunks losses() {
     return LostChunks.NONE;
   }
@@ -87,6 +88,7 @@ public interface ContentStore {
   }
 
   /// Frees content that will never be referenced because its commit was refused. Must not be called
-  /// while the outcome of the commit is unknown. Chunks that can't be freed now are swept later.
+  /// while the outcome of the commit is unknown. The garbage collector later frees any chunks that
+  /// can't be freed now.
   default void discard(Content content) {}
 }

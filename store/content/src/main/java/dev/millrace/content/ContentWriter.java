@@ -3,8 +3,10 @@ package dev.millrace.content;
 import dev.millrace.model.Content;
 import java.util.Optional;
 
-/// Writes one piece of a version's content. A bounded number of full chunks are sent to their
-/// volumes while the next chunk is being filled. The caller must end with [#finish] or [#abort].
+/// Writes one piece of a version's content. Most versions have a single piece, but a version can be
+/// assembled from several, such as the parts of an upload. A bounded number of full chunks are sent
+/// to their volumes while the next chunk is being filled. The caller must end with [#finish] or
+/// [#abort].
 public interface ContentWriter {
   /// Declares the exact number of bytes that will be written, and that this is the version's last
   /// piece. Chunks can then be sent while they are still being filled. Optional, but must be called
@@ -21,7 +23,8 @@ public interface ContentWriter {
   ///   rebuild`
   Written finish(boolean lastPiece);
 
-  /// Drops the piece. Its chunks are freed, or swept later. Does nothing after [#finish].
+  /// Drops the piece. Its chunks are freed now, or later by the garbage collector. Does nothing
+  /// after [#finish].
   void abort();
 
   /// The result of a finished write.

@@ -26,8 +26,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/// Records the source of a copy whose bytes were rewritten instead of shared. Such a copy has its
-/// own data key, so nothing else links it to its source.
+/// Records the source of a copy whose bytes were rewritten instead of shared, so that erasing the
+/// source can find the copy. Such a copy has its own data key, so nothing else links it to its
+/// source.
 public final class CopySources {
   /// The metadata key under which a part of a multipart upload records its source.
   private static final String PART_SOURCE = "source";
@@ -35,7 +36,7 @@ public final class CopySources {
   private CopySources() {}
 
   /// Records the sources of a copy, and must be called before the copy is committed. Does nothing
-  /// in a cluster whose format has no general records.
+  /// in a cluster whose data format is too old to store these records.
   public static void note(Catalog catalog, VersionId id, Stored copy, List<Source> sources) {
     if (sources.isEmpty()) {
       return;

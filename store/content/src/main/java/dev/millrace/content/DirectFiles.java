@@ -33,8 +33,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// A `Files` implementation for a client outside the cluster, which transfers large files directly
-/// to and from the storage nodes using [Plans]. Everything else goes through a gateway, as does any
-/// transfer whose plan fails. Thread-safe.
+/// to and from the storage nodes. For each such transfer it asks a gateway for a plan ([Plans]),
+/// which lists the nodes, access tokens and key to use. Everything else goes through a gateway, as
+/// does any transfer whose plan fails. Thread-safe.
 public final class DirectFiles implements Files {
   /// The size from which a direct transfer is worth the cost of a plan and extra connections.
   public static final long WORTHWHILE_BYTES = 2L * Limits.CHUNK_BYTES;
@@ -116,7 +117,8 @@ public final class DirectFiles implements Files {
     };
   }
 
-  /// Parts are too short to be worth a plan.
+  /// Reads through the gateway, because the ranges that this method is used for are too short to be
+  /// worth a plan.
   @Override
   public OpenObject openPart(ObjectRef version, ByteRange range) {
     return gateway.openPart(version, range);

@@ -55,7 +55,7 @@ public final class EncryptedChunks {
     return presenceCheck.await(chunk);
   }
 
-  /// Reads all frames into the beginning of `into`, with their checksums verified.
+  /// Reads a whole encrypted chunk into the beginning of `into`, verifying its checksums.
   ///
   /// @throws dev.millrace.base.MillraceException CORRUPT_DATA, UNAVAILABLE
   public void read(ChunkInfo chunk, byte[] into) {

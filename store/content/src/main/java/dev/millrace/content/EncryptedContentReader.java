@@ -24,13 +24,15 @@ import java.util.Optional;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
-/// Reads and decrypts content in runs of up to eight frames.
+/// Reads and decrypts a version's content. Content consists of chunks (extents), which are
+/// encrypted in fixed-size frames. It is fetched in *pieces* of up to eight frames. In this class,
+/// "sealed" means encrypted, and to "open" means to decrypt.
 ///
 /// When writing to a sink, it starts to read ahead once a fetch turns out to be slow, because of a
 /// disk or the network. A long transfer reads ahead from the start. While memory is plentiful, the
-/// thread that fetches a run also decrypts it, so the transfer uses several cores. A short transfer
-/// from the page cache stays on the caller's thread, because switching threads would cost more than
-/// it saves.
+/// thread that fetches a piece also decrypts it, so the transfer uses several cores. A short
+/// transfer from the page cache stays on the caller's thread, because switching threads would cost
+/// more than it saves.
 final class EncryptedContentReader implements ContentReader {
   /// A fetch that takes this long turns on read-ahead. Reading 1 MiB from the page cache takes
   /// about a third of this time.
@@ -43,14 +45,15 @@ final class EncryptedContentReader implements ContentReader {
   /// saves, so it uses eight frames.
   private static final int DIRECT_STEP_BYTES = 2 * Limits.FRAME_BYTES;
 
-  /// The number of runs held at once when reading from a local disk, and (next constant) from other
-  /// nodes. The network window allows four requests to each of three members while one run is being
-  /// written.
+  /// The number of pieces that are held at once when reading from a local disk.
   private static final int DISK_WINDOW = 2;
 
+  /// The number of pieces that are held at once when reading from other nodes. It allows four
+  /// requests to each of three nodes while one piece is being written to the sink.
   private static final int NETWORK_WINDOW = 13;
 
-  /// The window that replaces [#DISK_WINDOW] while memory is plentiful.
+  /// The window that replaces [#DISK_WINDOW] while memory is plentiful and the fetching threads
+  /// also decrypt.
   private static final int OPENING_WINDOW = 4;
 
   private final ReadTally tally = new ReadTally();
@@ -70,8 +73,8 @@ final class EncryptedContentReader implements ContentReader {
   /// A buffer for one decrypted frame, used when only part of a frame is needed.
   private byte @Nullable [] frame;
 
-  /// The range of the content that the last read left in [#frame]. A search makes several reads
-  /// within one frame, which then has to be fetched only once.
+  /// The range of the content that the last read left in [#frame]. A caller that searches the
+  /// content makes several reads within one frame, which then has to be fetched only once.
   private long heldFrom;
 
   private long heldTo;

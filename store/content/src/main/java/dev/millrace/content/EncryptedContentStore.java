@@ -40,14 +40,14 @@ import java.util.concurrent.TimeUnit;
 /// decrypt it. All readers and writers share one memory budget and a few MD5 threads. A caller that
 /// is interrupted while waiting gets INTERRUPTED.
 public final class EncryptedContentStore implements ContentStore {
-  /// The share of the heap that buffers may use by default. The next constant is the usual upper
-  /// limit.
+  /// The share of the heap that buffers may use by default, normally up to
+  /// `MAX_DEFAULT_BUDGET_BYTES`.
   private static final double HEAP_SHARE = 0.375;
 
   private static final long MAX_DEFAULT_BUDGET_BYTES = 256 * ByteUnits.MIB;
 
-  /// Raises the upper limit on a machine with many slots, so that every task can write full-size
-  /// chunks.
+  /// Raises the upper limit on a machine that can run many tasks at once (slots), so that every
+  /// task can write full-size chunks.
   private static final long BUDGET_BYTES_PER_SLOT = 32 * ByteUnits.MIB;
 
   private static final long IDLE_SECONDS = 10;
@@ -116,8 +116,8 @@ public final class EncryptedContentStore implements ContentStore {
   }
 
   static EncryptedContentWriter.Parts parts(BufferPool pool, IdSource ids, ActiveWriters writers) {
-    // Limit early chunks, because each member has only about half this much memory for the chunks
-    // of all writers.
+    // Limit the chunks that are sent while they are still being filled, because each receiving node
+    // has only about half this much memory for the chunks of all writers.
     int earlyFrames = (int) (pool.ceilingBytes(BufferPool.Size.SMALL) / 4 / Limits.FRAME_BYTES);
     ThreadPoolExecutor md5 = digesters(Runtime.getRuntime().availableProcessors());
     return new EncryptedContentWriter.Parts(pool, ids, md5, writers, new Semaphore(earlyFrames));

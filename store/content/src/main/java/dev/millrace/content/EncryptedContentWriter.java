@@ -77,7 +77,8 @@ final class EncryptedContentWriter implements ContentWriter {
   private long sentBytes;
   private boolean ended;
 
-  /// @param allowInline as in [dev.millrace.model.VersionWriteSpec]
+  /// @param allowInline whether very small content may be stored in the catalog instead of in a
+  ///   chunk; see [dev.millrace.model.VersionWriteSpec]
   EncryptedContentWriter(
       Parts parts,
       boolean allowInline,
@@ -257,8 +258,8 @@ final class EncryptedContentWriter implements ContentWriter {
     ChunkSender.SizedChunk sized = early == null ? sized(full, position, false) : early.sized();
     Check.that(position.equals(sized.position()), "%s was promised", sized.position());
     if (early == null && dispatched == 0 && digested == 0 && filled <= DIGEST_STEP_BYTES) {
-      // Digest a single step here. It isn't worth a handoff to the MD5 thread, and the sender then
-      // needn't wait.
+      // Digest a small first chunk on this thread. It isn't worth a handoff to the MD5 thread, and
+      // the sender then needn't wait.
       if (md5 != null) {
         md5.update(full, 0, filled);
       }

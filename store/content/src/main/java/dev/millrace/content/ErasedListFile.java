@@ -25,9 +25,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/// Maintains a copy of the [ErasedList] as a file in the volumes, next to the catalog's copies, so
-/// that a restore can find it without a catalog. Safe for concurrent use by several threads or
-/// processes.
+/// Maintains a copy of the list of erased files ([ErasedList]) as a file in the volumes, next to
+/// the catalog's snapshots, so that a restore can find it without a catalog. Safe for concurrent
+/// use by several threads or processes.
 public record ErasedListFile(Catalog catalog, ContentStore content, IdSource ids) {
   /// The key of the file in [BucketName#CATALOG].
   public static final ObjectKey KEY = new ObjectKey("erased");
@@ -40,7 +40,7 @@ public record ErasedListFile(Catalog catalog, ContentStore content, IdSource ids
     return catalog.query(new CatalogQuery.ListObjects(request)).entries();
   }
 
-  /// Rewrites the file if the catalog has erasure marks that haven't been copied yet.
+  /// Rewrites the file if the catalog's list has entries that haven't been copied to it yet.
   public void update() {
     Optional<StoredRecord> due = catalog.query(new CatalogQuery.GetRecord(ErasedList.UNCOPIED, ""));
     if (due.isEmpty()) {
@@ -92,6 +92,7 @@ public record ErasedListFile(Catalog catalog, ContentStore content, IdSource ids
     }
   }
 
+  /// Executes a command, and ignores the failure if a concurrent update has got there first.
   private void unlessOvertaken(CatalogCommand<?> command) {
     Failures.tolerating(
         Set.of(ErrorCode.NO_SUCH_VERSION, ErrorCode.PRECONDITION_FAILED),

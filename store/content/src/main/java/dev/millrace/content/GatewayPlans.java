@@ -43,15 +43,19 @@ import java.util.concurrent.ConcurrentHashMap;
 /// stored.
 public final class GatewayPlans implements Plans {
   /// The maximum number of open write plans. Beyond it, the least recently used plan is forgotten,
-  /// and its chunks are swept later.
+  /// and the garbage collector later frees its chunks.
   private static final int MAX_WRITES = 1024;
 
+  /// The maximum number of node addresses in a write plan, with which the client tests whether it
+  /// can reach the storage nodes.
   private static final int NODES_TO_CHECK = 16;
 
   /// The maximum number of chunks in a read plan. Including its access tokens, such a plan fits
   /// within the 64 MiB that a client accepts.
   private static final int MAX_EXTENTS = 500_000;
 
+  /// A destination that the client has been given for one chunk, and the chunk's position in the
+  /// file.
   private record IssuedPlacement(ChunkAllocator.Placement placement, ChunkPosition position) {}
 
   private record Write(
@@ -118,7 +122,8 @@ public final class GatewayPlans implements Plans {
   }
 
   private Plans.ReadPlan plan(StoredVersion version, List<Extent> extents, List<Volume> located) {
-    // Don't use cached rows: the client may be renewing its plan because a volume has moved.
+    // Don't use cached volume records: the client may be renewing its plan because a volume has
+    // moved.
     VolumeRows rows = new LocatedRows(located, store.rows());
     List<Plans.Holders> volumes =
         extents.stream()

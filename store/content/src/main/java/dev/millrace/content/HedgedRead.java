@@ -22,9 +22,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Reads a run of frames from the first member that can deliver it. If a member is slow, a second
-/// request (a *hedge*) goes to the next member, and the slower request is cancelled. Not
-/// thread-safe.
+/// Reads a range of a chunk's encrypted frames from the first node that can deliver it, among the
+/// members of the chunk's volume. If a member is slow, a second request (a *hedge*) goes to the
+/// next member, and the slower request is cancelled. Not thread-safe.
 final class HedgedRead {
   private static final Logger LOG = LoggerFactory.getLogger(HedgedRead.class);
 
@@ -37,7 +37,7 @@ final class HedgedRead {
   private final Deque<NodeId> waiting = new ArrayDeque<>();
   private final List<Attempt> running = new ArrayList<>();
   private final BlockingQueue<Attempt> ended =
-      new LinkedBlockingQueue<>(); // bounded by the members
+      new LinkedBlockingQueue<>(); // holds at most one attempt per member
   private final List<MemberFailure> failures = new ArrayList<>();
 
   /// @param timeoutNanos the timeout for each member

@@ -25,7 +25,8 @@ final class InFlightChunks {
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition changed = lock.newCondition();
 
-  /// The extents in order. An element is null until its chunk has arrived.
+  /// The extents (chunk ids and lengths) in file order. An element is null until its chunk has been
+  /// stored.
   @GuardedBy("lock")
   private final List<@Nullable Extent> extents = new ArrayList<>();
 

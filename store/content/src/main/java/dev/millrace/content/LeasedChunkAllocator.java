@@ -37,8 +37,9 @@ import org.slf4j.LoggerFactory;
 
 /// Places one writer's chunks in volumes leased from the leader. Thread-safe.
 ///
-/// A writer stays on the same volume for 64 MiB, so that a task can find its whole piece on one
-/// node. On a standalone node, each chunk goes to the next volume instead, to keep all disks busy.
+/// A writer stays on the same volume for each 64 MiB of a file, so that a job's task can find its
+/// whole input on one node. On a standalone node, each chunk goes to the next volume instead, to
+/// keep all disks busy.
 final class LeasedChunkAllocator implements ChunkAllocator {
   private static final Logger LOG = LoggerFactory.getLogger(LeasedChunkAllocator.class);
 
@@ -54,6 +55,7 @@ final class LeasedChunkAllocator implements ChunkAllocator {
   private final VersionWriteSpec writeSpec;
   private final ContentAccess access;
 
+  /// The chunks that were placed with fewer copies than their policy requires.
   private final Map<ChunkId, Shortfall> degraded = new ConcurrentHashMap<>();
 
   private volatile @Nullable Bucket knownBucket;
@@ -64,6 +66,7 @@ final class LeasedChunkAllocator implements ChunkAllocator {
   @GuardedBy("this")
   private @Nullable VolumeLease lease;
 
+  /// The index of the 64 MiB section of the file for which the current lease was obtained.
   @GuardedBy("this")
   private long run;
 
@@ -181,7 +184,8 @@ final class LeasedChunkAllocator implements ChunkAllocator {
   @Override
   public Manifest manifest(List<Extent> extents) {
     if (leasedMillis.isPresent() && extents.size() > 1) {
-      // Skip the last chunk, which has only just been stored.
+      // Check that the earlier chunks still have their copies. The last chunk is skipped, because
+      // it has only just been stored.
       new PresenceCheck(parts.map(), parts.nodes())
           .require(
               new Manifest(

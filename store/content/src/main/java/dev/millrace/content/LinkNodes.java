@@ -37,9 +37,10 @@ import java.util.function.Supplier;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
-/// Downloads a share link's file directly from those storage nodes in its plan that accept a
-/// connection. The plan's access tokens (*passes*) last only seconds, so all of them are renewed
-/// when a node refuses one. Thread-safe.
+/// Downloads a share link's file directly from the storage nodes. The gateway provides a plan that
+/// lists the file's chunks and their nodes, and only nodes that accept a connection are used. The
+/// plan's access tokens (*passes*) last only seconds, so all of them are renewed when a node
+/// refuses one. Thread-safe.
 public final class LinkNodes implements StorageNodes, Grants, VolumeRows, AutoCloseable {
   private static final int CONNECTS_AT_A_TIME = 64;
 
@@ -94,7 +95,8 @@ public final class LinkNodes implements StorageNodes, Grants, VolumeRows, AutoCl
     keys.put(id, chunk.key());
     List<NodeId> members =
         chunk.members().stream().map(Plans.Pass::node).filter(services::containsKey).toList();
-    // A row needs at least one member, so use a placeholder. Requests to it fail at once.
+    // A `Volume` needs at least one member, so use a placeholder if no node is reachable. Requests
+    // to it fail at once.
     List<NodeId> named = members.isEmpty() ? List.of(new NodeId(new Id128(0, 0))) : members;
     rows.put(id.volume(), new Volume(id.volume(), StoragePolicy.AUTO, named, Volume.State.OPEN, 0));
     for (LinkPlan.Cache cache : chunk.caches()) {

@@ -141,8 +141,9 @@ public final class LocalFiles implements Files {
     return commit(request.with(file), writeSpec, written);
   }
 
-  /// Checks the quota, and creates the write order for a put. A put that requires all copies is
-  /// never stored inline, because the catalog may have fewer replicas than the policy requires.
+  /// Checks the quota, and creates the `VersionWriteSpec` that tells the content store how to write
+  /// a put's bytes. A put that requires all copies is never stored inline in the catalog, because
+  /// the catalog may have fewer replicas than the policy requires.
   VersionWriteSpec order(PutRequest request) {
     QuotaCheck.requireRoom(catalog, request.bucket(), request.key(), request.expectedBytes());
     return new VersionWriteSpec(
@@ -172,7 +173,8 @@ public final class LocalFiles implements Files {
               return new CatalogCommand.CommitVersion(
                   request.bucket(), request.key(), id, stored, request.precondition());
             });
-    // If an earlier put already committed this id, the chunks just written are orphans.
+    // If an earlier put already committed this id, that version is kept, and the chunks just
+    // written stay unreferenced.
     if (!committed.etag().equals(written.md5().orElseThrow())) {
       throw new MillraceException(
           ErrorCode.PRECONDITION_FAILED,
@@ -222,8 +224,8 @@ public final class LocalFiles implements Files {
     return requireStored(ref, catalog.query(new CatalogQuery.GetVersion(ref)));
   }
 
-  /// Looks up a version for reading, together with the rows of its volumes. Any rows that the
-  /// catalog's response omits are fetched by paging through the volume list.
+  /// Looks up a version for reading, together with the catalog records of its volumes. Any records
+  /// that the catalog's response omits are fetched by paging through the volume list.
   LocatedVersion locate(ObjectRef ref) {
     LocatedVersion located = catalog.query(new CatalogQuery.LocateVersion(ref));
     List<Volume> rows = new ArrayList<>(located.volumes());
@@ -344,7 +346,8 @@ public final class LocalFiles implements Files {
     while (true) {
       ListPage page = list(new ListRequest(bucket, key.value(), "", true, cursor, limit));
       List<Listed> own = page.entries().stream().filter(one -> one.key().equals(key)).toList();
-      // Longer keys come after the key itself.
+      // The listing is by prefix. Longer keys sort after the key itself, so the first of them ends
+      // this key's versions.
       boolean last = page.next().isEmpty() || own.size() < page.entries().size();
       List<VersionInfo> versions = own.stream().flatMap(one -> find(bucket, one).stream()).toList();
       if (versions.isEmpty() && last && after.isEmpty()) {

@@ -47,7 +47,8 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
-/// Implements [ObjectStore] on top of a catalog and a content store. It checks no permissions.
+/// Implements [ObjectStore], the S3-style operations on objects, inside a node. It stores metadata
+/// in the catalog and bytes in the content store. It checks no permissions.
 record LocalObjects(
     LocalFiles files,
     Catalog catalog,
@@ -116,8 +117,11 @@ record LocalObjects(
         .with(details);
   }
 
-  /// Writes a body, and commits it with the metadata and details of `empty`. If the commit is
-  /// refused, the chunks are freed.
+  /// Writes a body to storage, and commits it as a new version. If the commit is refused, the
+  /// chunks are freed.
+  ///
+  /// @param empty the version's metadata and details, from `describe`
+  /// @param commit builds the catalog command that commits the version
   StoredVersion store(
       VersionWriteSpec writeSpec,
       Stored empty,

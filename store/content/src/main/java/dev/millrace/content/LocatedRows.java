@@ -6,13 +6,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// The volume rows that were returned with a version, kept for one read of it. They never expire or
-/// get evicted, so the read needs no further query unless a volume moves. Thread-safe.
+/// Tells a reader which nodes store each volume (group of chunks) of one file version. It starts
+/// with the volumes' catalog rows that were returned along with the version. They never expire or
+/// get evicted, so the read needs no further catalog query unless a volume moves. Thread-safe.
 final class LocatedRows implements VolumeRows {
   private final Map<VolumeId, Volume> rows = new ConcurrentHashMap<>();
   private final VolumeRows catalog;
 
-  /// @param catalog the fallback, of which only [VolumeRows#refresh] is used
+  /// @param located the rows that were returned with the version
+  /// @param catalog looks up other rows. Only its [VolumeRows#refresh] is used
   LocatedRows(List<Volume> located, VolumeRows catalog) {
     this.catalog = catalog;
     located.forEach(volume -> rows.put(volume.id(), volume));

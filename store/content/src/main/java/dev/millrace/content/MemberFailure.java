@@ -4,9 +4,9 @@ import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.model.NodeId;
 
-/// A volume member's failure to store or deliver a chunk.
+/// The failure of one storage node (a member of a volume) to store or deliver a chunk.
 ///
-/// @param remote whether the call had a deadline, as every call in a cluster does
+/// @param remote whether the node is another process, so that the call had a deadline
 record MemberFailure(NodeId member, boolean remote, MillraceException reason) {
   ErrorCode code() {
     return reason.code();

@@ -10,10 +10,13 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 /// Tracks how fast each storage node has responded to this process's writes, in order to adapt
-/// timeouts and avoid slow nodes. The caller supplies the time. Thread-safe.
+/// timeouts and avoid slow nodes. A *member* is one of the nodes that store a given chunk, and a
+/// *silence* is a period in which a call made no progress. The caller supplies the time.
+/// Thread-safe.
 final class MemberLatencies {
-  /// A member's timeout is raised to this multiple of its longest recent silence, if that exceeds
-  /// the caller's timeout. A cluster with busy disks therefore slows down instead of failing.
+  /// A node's timeout is raised to this multiple of its longest recent silence, if that exceeds the
+  /// caller's timeout. For example, a node that recently stalled for 4 seconds gets 12. A cluster
+  /// with busy disks therefore slows down instead of failing.
   private static final int SLOWDOWN = 3;
 
   private static final Duration RECENT = Duration.ofSeconds(30);

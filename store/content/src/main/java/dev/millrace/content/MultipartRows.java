@@ -65,11 +65,14 @@ public final class MultipartRows {
     this.catalog = catalog;
   }
 
+  /// An unfinished upload.
+  ///
   /// @param head describes the version that the upload will become, with empty content
   record Upload(long bucketId, ObjectKey key, VersionId id, Stored head) {}
 
   Upload begin(long bucketId, ObjectKey key, VersionId id, Stored head) {
-    // The catalog drops a lock in a bucket without object lock, so the record keeps the details.
+    // The details go into the record rather than the head, because the catalog would drop their
+    // object lock in `.uploads`, which doesn't have locking enabled.
     Bytes details = Bytes.copyOf(RowCodec.write(head.details()));
     var begin =
         new CatalogCommand.WithRecords<>(

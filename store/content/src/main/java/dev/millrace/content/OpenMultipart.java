@@ -27,8 +27,8 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Function;
 
-/// An unfinished multipart upload. All its parts are encrypted with the same data key, so that
-/// their manifests can be joined.
+/// An unfinished S3 multipart upload. All its parts are encrypted with the same data key, so that
+/// completing it only has to join their manifests (lists of chunks).
 record OpenMultipart(
     LocalObjects objects, MultipartRows rows, BucketName bucket, MultipartRows.Upload upload)
     implements MultipartUpload {
@@ -71,9 +71,10 @@ record OpenMultipart(
     }
   }
 
-  /// Returns the key to record in a part's recovery headers. When a part is written, it isn't known
-  /// whether it is the last or will be used at all. So `catalog rebuild` recovers each part as a
-  /// separate file, rather than risk recovering a truncated file.
+  /// Returns the file name to record in the headers of a part's chunks, from which `catalog
+  /// rebuild` recovers files if the catalog is lost. When a part is written, it isn't known whether
+  /// it is the last or will be used at all. Each part is therefore recovered as a separate file,
+  /// which avoids recovering a truncated file.
   private ObjectKey recoveryName(int number) {
     String key = upload.key().value();
     int end = key.offsetByCodePoints(0, Math.min(NAME_CHARS, key.codePointCount(0, key.length())));
@@ -116,7 +117,8 @@ record OpenMultipart(
                         ? part.checksum().map(Checksum::value).orElse("")
                         : ""))
             .toList();
-    // The catalog already references these chunks, so no lease time is needed to check their age.
+    // The manifest omits the time at which its chunks were leased. That is only used to reject old
+    // uncommitted chunks, and the catalog already references these.
     var stored =
         new Stored(
             all.sizeBytes(),

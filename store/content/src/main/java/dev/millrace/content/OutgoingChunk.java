@@ -14,8 +14,10 @@ import java.time.Duration;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// A chunk during one attempt to store it. Each frame is encrypted in place when a member first
-/// needs it. Thread-safe.
+/// A chunk during one attempt to send it to its storage nodes (the volume's members). Sending can
+/// begin while the writer is still filling the chunk's buffer, and a [ChunkFill] tracks how much is
+/// ready. A chunk consists of fixed-size *frames*, each of which is encrypted in place when a
+/// member first needs it. Thread-safe.
 final class OutgoingChunk {
   private final EncryptedChunk chunk;
   private final ChunkFill fill;
@@ -99,7 +101,8 @@ final class OutgoingChunk {
     /// be sent.
     abstract int needs(int frame);
 
-    /// Waits for the whole chunk, and lends this part of it to `consumer`.
+    /// Waits for the whole chunk, and passes this part of it to `consumer`. The part is valid only
+    /// during that call.
     abstract void lendWhole(Consumer<EncryptedChunk> consumer);
 
     /// Waits until this part's first frame is ready, however slowly the writer's input arrives.

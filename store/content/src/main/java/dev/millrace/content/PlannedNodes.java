@@ -24,7 +24,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// The storage nodes and access tokens listed in the plan for one direct transfer. Thread-safe.
+/// The storage nodes that a client may contact during one *direct transfer*, in which it reads or
+/// writes chunks without going through a gateway. The gateway gives the client a *plan*, which
+/// lists the nodes' addresses and the access tokens (*passes*, or *grants*) for them. Thread-safe.
 final class PlannedNodes implements StorageNodes, Grants, AutoCloseable {
   /// The maximum number of grants kept. A version whose volumes have more replicas than this in
   /// total is read through a gateway.

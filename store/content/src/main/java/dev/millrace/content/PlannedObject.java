@@ -21,8 +21,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/// A byte range of a version that is read directly from the storage nodes using a plan. If they
-/// can't be reached, the remainder is read through a gateway. Not thread-safe.
+/// A byte range of a file version that a client reads directly from the storage nodes. It uses a
+/// *plan* from a gateway, which lists the chunks, their nodes, access tokens and the data key. If
+/// the nodes can't be reached, the remainder is read through the gateway. Not thread-safe.
 final class PlannedObject implements OpenObject {
   private final Files gateway;
   private final Plans plans;

@@ -62,8 +62,9 @@ final class PlannedPut implements ChunkAllocator {
         placed.recovery());
   }
 
-  /// Reports only errors that members actually returned. A timeout or failed connection may be
-  /// caused by this client's own network, and must not get volumes sealed.
+  /// Reports to the gateway only the errors that storage nodes actually returned. A timeout or
+  /// failed connection may be caused by this client's own network, and must not cause a volume to
+  /// be closed to writes.
   @Override
   public void failed(ChunkAllocator.Placement placement, Map<NodeId, ErrorCode> reasons) {
     Map<NodeId, ErrorCode> responded = new HashMap<>(reasons);

@@ -12,7 +12,9 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/// The volume rows of a read plan. The plan is renewed halfway through its lifetime. Thread-safe.
+/// Tells a client that reads directly from storage nodes which nodes hold each volume (group of
+/// chunks). The information comes from a gateway's *read plan*, whose access tokens expire, so the
+/// plan is renewed halfway through their lifetime. Thread-safe.
 final class PlannedRows implements VolumeRows {
   private final PlannedNodes nodes;
   private final Supplier<Plans.ReadPlan> renewal;

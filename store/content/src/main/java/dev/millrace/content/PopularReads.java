@@ -34,9 +34,13 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/// Serves share links on a cluster's gateway. Each download is reported to the leader, which
-/// responds with the locations of cached parts. A download never fails because the leader doesn't
-/// respond. Thread-safe.
+/// Serves share link downloads on a cluster's gateway, spreading the load of popular files. Each
+/// download is reported to the leader, which has additional nodes cache parts of frequently
+/// requested files, and responds with the locations of those parts (the *spread*). A download never
+/// fails because the leader doesn't respond.
+///
+/// `plan` lets a link's visitor read chunks directly from the nodes, by listing their locations,
+/// keys and access tokens. Thread-safe.
 public final class PopularReads implements SharedReads {
   private static final Duration TIMEOUT = Duration.ofSeconds(1);
 

@@ -19,8 +19,9 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Gatherers;
 
-/// Checks that chunks still exist before they are committed. A census doesn't notice the loss of a
-/// chunk that nothing references yet, so only the writer can detect that all its copies, or too
+/// Checks that newly written chunks still exist on their storage nodes (the volume's members)
+/// before a file is committed with them. The cluster's background checks only look for chunks that
+/// the catalog references, so only the writer can detect that all copies of a new chunk, or too
 /// many of its shards, are gone. Thread-safe.
 final class PresenceCheck {
   private static final int AT_A_TIME = 8;
@@ -71,6 +72,8 @@ final class PresenceCheck {
     }
   }
 
+  /// Makes one attempt to find a chunk on enough members of its volume.
+  ///
   /// @param failures receives the error code of each member that fails
   private Optional<ChunkInfo> round(
       ChunkId chunk, RetryPolicy retries, Consumer<ErrorCode> failures) {

@@ -14,8 +14,9 @@ import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
-/// Decides which member of a volume to read from first, and when to send a second (hedged) request,
-/// based on this process's observations of the nodes. The caller supplies the time. Thread-safe.
+/// Decides which of a chunk's storage nodes (its volume's members) to read from first, and when to
+/// send a second, *hedged* request to another. It relies on this process's observations of the
+/// nodes. The caller supplies the time. Thread-safe.
 ///
 /// A request is hedged once it exceeds the 95th percentile of its node's response times, so about
 /// one request in twenty is sent twice (Dean and Barroso, "The Tail at Scale", 2013). Hedges also
@@ -24,7 +25,7 @@ import java.util.function.Function;
 final class ReplicaSelector {
   static final long SHORTEST_HEDGE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
-  /// How long a node that failed to respond is tried after the other members.
+  /// How long a node stays at the end of the order after it has failed to respond.
   private static final long DISTRUST_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   /// A request that makes no progress for this long is hedged whatever the budget.

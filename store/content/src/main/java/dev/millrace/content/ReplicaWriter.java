@@ -28,7 +28,9 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Stores and deletes chunks on all members of a volume. Thread-safe.
+/// Stores and deletes chunks on all *members* of a volume, which are the storage nodes that hold
+/// its copies or shards. A small chunk is sent to each member directly. A large one goes through a
+/// [ChunkChain], in which each member forwards it to the next. Thread-safe.
 final class ReplicaWriter {
   private static final Logger LOG = LoggerFactory.getLogger(ReplicaWriter.class);
 
@@ -90,8 +92,8 @@ final class ReplicaWriter {
     }
   }
 
-  /// Stores a writer's only chunk, and returns the members that failed. A small chunk may be
-  /// batched with those of other writers.
+  /// Stores a chunk that is the whole of its file, and returns the members that failed. A small
+  /// chunk may be batched with those of other writers.
   List<MemberFailure> putSole(Volume volume, OutgoingChunk chunk, long timeoutNanos) {
     return chunk.plainBytes() <= Limits.FRAME_BYTES
             && !volume.striped()
@@ -107,6 +109,8 @@ final class ReplicaWriter {
         : toAll(volume, timeoutNanos, (_, chunks, context) -> chunks.putAll(context, batch));
   }
 
+  /// Stores one part on each member, and returns the members that failed.
+  ///
   /// @param parts the copy or shard for each member, in member order
   private List<MemberFailure> put(Volume volume, List<EncryptedChunk> parts, long timeoutNanos) {
     return toAll(

@@ -8,11 +8,11 @@ import java.util.concurrent.TimeUnit;
 /// The timeouts and retries for reading or writing one chunk on other nodes. Does no I/O. Not
 /// thread-safe.
 ///
-/// A member may go without progress for 2 seconds, plus 1 second per 2 MB to allow for its disk.
-/// This doubles after a timeout, because if all nodes are slow, giving up early would only add to
-/// their load. Retries continue for 15 seconds after the first failure, which is longer than the
-/// leader needs to detect a lost node. On a saturated link a single attempt can take longer than
-/// that, so there are always at least three attempts.
+/// A storage node may go without progress for 2 seconds, plus 1 second per 2 MB to allow for its
+/// disk. This doubles after a timeout, because if all nodes are slow, giving up early would only
+/// add to their load. Retries continue for 15 seconds after the first failure, which is longer than
+/// the leader needs to detect a lost node. On a saturated link a single attempt can take longer
+/// than that, so there are always at least three attempts.
 final class RetryPolicy {
   private static final long BASE_NANOS = TimeUnit.SECONDS.toNanos(2);
   private static final long NANOS_PER_BYTE = 500;

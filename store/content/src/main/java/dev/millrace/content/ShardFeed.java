@@ -12,9 +12,9 @@ import java.util.Arrays;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
-/// Streams one shard of a chunk that may still be arriving, producing the same bytes as
-/// [StripeCoder#cut]. Data shards are slices of the chunk's buffer. Parity is computed one frame at
-/// a time, as the last data shard arrives.
+/// Streams one erasure-coding shard of a chunk that may still be arriving, producing the same bytes
+/// as [StripeCoder#cut]. Data shards are slices of the chunk's buffer. Parity shards are computed
+/// one frame at a time, as the last data shard arrives.
 final class ShardFeed extends OutgoingChunk.Part {
   private final Stripe stripe;
   private final int index;
@@ -40,6 +40,8 @@ final class ShardFeed extends OutgoingChunk.Part {
     return Math.max(1, stripe.shardBytes(index));
   }
 
+  /// Returns how many of the chunk's frames must be ready before this frame of the shard can be
+  /// produced.
   @Override
   int needs(int frame) {
     return Math.min(index, dataShards - 1) * stripe.shardFrames() + frame + 1;

@@ -15,8 +15,8 @@ import java.util.stream.Collectors;
 /// Reads the files behind share links. It checks no permissions. Thread-safe.
 @FunctionalInterface
 public interface SharedReads {
-  /// Opens the range of a version that `choice` selects. Writing its first byte counts as a
-  /// request.
+  /// Opens the range of a version that `choice` selects. If the range includes the file's first
+  /// byte, sending that byte counts as a download request.
   OpenObject open(ObjectRef ref, Function<ObjectInfo, ByteRange> choice);
 
   /// Returns a plan for downloading an exact version, starting at byte `from`. Its access tokens
@@ -25,13 +25,13 @@ public interface SharedReads {
     return LinkPlan.relayed(name, version.sizeBytes(), version.etag());
   }
 
-  /// Returns the request count and the cached parts of an exact version, or `Spread.NONE` if they
-  /// aren't known.
+  /// Returns how often an exact version has been requested, and which nodes have cached parts of it
+  /// because it is popular. Returns `Spread.NONE` if that isn't known.
   default PartCalls.Spread spread(ObjectRef version) {
     return PartCalls.Spread.NONE;
   }
 
-  /// About how many bytes each node has cached.
+  /// Returns approximately how many bytes of a file each node has cached.
   static Map<NodeId, Long> cachedBytes(PartCalls.Spread spread) {
     return spread.cached().stream()
         .collect(

@@ -28,9 +28,10 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Reads a run of frames from an erasure-coded volume. Each frame is read from the member that
-/// holds its data shard. If that fails, the frame is reconstructed from the corresponding frames of
-/// k other shards. Not thread-safe.
+/// Reads a range of a chunk's encrypted frames from an erasure-coded volume. Each frame is read
+/// from the node (member) that holds its data shard. If that fails, the frame is reconstructed from
+/// the corresponding frames of other shards, as many as the policy has data shards. Not
+/// thread-safe.
 final class StripeRead {
   private static final Logger LOG = LoggerFactory.getLogger(StripeRead.class);
   private static final int NO_SHARD = -1;
@@ -85,8 +86,8 @@ final class StripeRead {
     return List.copyOf(failures.values());
   }
 
-  /// Reads the run from the members that haven't failed yet. Returns false if they have too few
-  /// good shards.
+  /// Reads the requested frames from the members that haven't failed yet. Returns false if they
+  /// have too few good shards.
   boolean from(Volume row) {
     if (!fetch(row, NO_SHARD)) {
       return false;
@@ -113,8 +114,9 @@ final class StripeRead {
     }
   }
 
-  /// Fetches the run without using the shard at index `without`. The buffer is filled from back to
-  /// front, because each read writes to its start.
+  /// Fetches the requested frames without using the shard at index `without`. The buffer is filled
+  /// from back to front, because each read writes to the start of the buffer and is then moved into
+  /// place.
   private boolean fetch(Volume row, int without) {
     ChunkReads.Run run = request.run();
     Stripe stripe = new Stripe((StoragePolicy.Erasure) row.policy(), run.chunkBytes());

@@ -27,7 +27,7 @@ public final class Transfers {
   private final LeasedChunkAllocator.Parts placing;
   private final EncryptedContentWriter.Parts writing;
 
-  /// @param rows looks up a volume's row. Its results are cached
+  /// @param rows looks up a volume's catalog record. Its results are cached
   /// @param pool the buffers for all readers and writers
   public Transfers(
       Function<VolumeId, Optional<Volume>> rows,
@@ -84,7 +84,8 @@ public final class Transfers {
         new InFlightChunks(allocator(writeSpec, access), placing.replicaWriter()));
   }
 
-  /// Returns each chunk's size and header, in order, retrying while members are busy.
+  /// Checks that chunks are stored on their nodes, and returns each chunk's size and header, in
+  /// order. It retries while the nodes are busy.
   ///
   /// @throws dev.millrace.base.MillraceException CHUNK_GONE if a chunk can't be found, or
   ///   CORRUPT_CATALOG if its volume is unknown

@@ -12,9 +12,9 @@ import dev.millrace.net.Catalog;
 import java.util.Optional;
 import java.util.function.Function;
 
-/// Commits the content that a [BodyCopy] or a plan has written as a version. Files, S3 objects and
-/// the parts of multipart uploads all use this step, each with its own catalog command.
-/// Thread-safe.
+/// Commits newly written content as a version, whether it came from a request body ([BodyCopy]) or
+/// was sent directly to the storage nodes. Files, S3 objects and the parts of multipart uploads all
+/// use this step, each with its own catalog command. Thread-safe.
 record VersionCommits(Catalog catalog, ContentStore content) {
   /// Checks the MD5 and executes the command. On failure the chunks are freed, unless the catalog
   /// may have executed the command.

@@ -62,6 +62,8 @@ final class VersionCopies {
     this.ids = ids;
   }
 
+  /// Copies a version to a key, and returns the new version.
+  ///
   /// @param file the copy's attributes, or empty to keep the source's
   /// @param current the version that must be the newest version of `key`, or empty for no condition
   StoredVersion copy(
@@ -156,8 +158,8 @@ final class VersionCopies {
         && shortfall.copies() >= bucket.policy().minimum(shortfall.target());
   }
 
-  /// Rewrites a version's bytes under a new data key. If the commit later fails, the orphan sweep
-  /// frees the new chunks.
+  /// Rewrites a version's bytes under a new data key. If the commit later fails, the garbage
+  /// collector frees the new chunks as orphans.
   private Stored writeAgain(StoredVersion from, ContentReader reader, VersionWriteSpec writeSpec) {
     Stored source = from.stored();
     LOG.info(

@@ -15,8 +15,8 @@ import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Caches the catalog's volume rows, which list the nodes that hold each volume. Rows change
-/// rarely, such as when repair moves a volume, so a reader that finds no good copy calls
+/// Caches the catalog's volume records (rows), which list the nodes that hold each volume. Rows
+/// change rarely, such as when repair moves a volume, so a reader that finds no good copy calls
 /// [#refresh]. Thread-safe.
 final class VolumeMap implements VolumeRows {
   private static final Logger LOG = LoggerFactory.getLogger(VolumeMap.class);
@@ -24,7 +24,7 @@ final class VolumeMap implements VolumeRows {
   private static final int CACHED_VOLUMES = 8192;
 
   /// A row older than this is still used, but is refreshed in the background. Readers thus learn of
-  /// new members without ever waiting for an election.
+  /// new nodes without ever waiting for the catalog, which is slow during a leader election.
   private static final long FRESH_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   private record Row(Volume volume, long readNanos) {}
@@ -87,7 +87,8 @@ final class VolumeMap implements VolumeRows {
   }
 
   /// Caches a query result. It always replaces the row that was cached before the query began, even
-  /// one with a higher epoch, because epochs go backwards when the catalog is restored.
+  /// one with a higher epoch (the row's change counter), because epochs go backwards when the
+  /// catalog is restored.
   private synchronized void replace(Optional<Volume> before, Volume response) {
     if (rows.get(response.id()).map(Row::volume).equals(before)) {
       rows.put(response.id(), new Row(response, clock.nanoTime()));

@@ -18,8 +18,8 @@ import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import org.jspecify.annotations.Nullable;
 
-/// A read cache that turns the kernel's small reads into a few range reads of stored files.
-/// Thread-safe.
+/// A read cache for a FUSE mount, which turns the kernel's small reads into a few range reads of
+/// stored files. Thread-safe.
 ///
 /// A block is one frame, the smallest unit that the store reads. A random read fetches only the
 /// blocks that it needs. When a file is read sequentially, further blocks are prefetched in the
@@ -87,7 +87,7 @@ public final class BlockCache {
     this.capacity = (int) (capacityBytes / BLOCK_BYTES);
   }
 
-  /// Opens a file, and fetches nothing yet.
+  /// Opens a file for reading. Nothing is fetched until the first read.
   public FileTree.Handle open(long sizeBytes, Source source) {
     return new Reader(sizeBytes, source, AHEAD_AFTER);
   }

@@ -35,7 +35,10 @@ import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
-/// Presents the objects under a prefix as files and folders, using the caller's permissions.
+/// Presents the objects under a bucket prefix as the files and folders of a FUSE mount, using the
+/// caller's permissions. A folder exists if any key starts with its name. An empty folder is kept
+/// as a *marker*: an empty object whose key ends with `/`.
+///
 /// Thread-safe. It relies on libfuse running no other call on a path while that path, or one of its
 /// parents, is being renamed or removed. See decision 52.
 public final class BucketTree implements FileTree, AutoCloseable {
@@ -85,7 +88,8 @@ public final class BucketTree implements FileTree, AutoCloseable {
     this.times = new FolderTimes(clock);
   }
 
-  /// Returns the operations with which this process keeps the tree in step with its jobs.
+  /// Returns the operations with which this process tells the mount about files that its own jobs
+  /// have changed in the store.
   public TreeSync sync() {
     return new TreeSync(local, lookupCache, times);
   }
@@ -363,7 +367,7 @@ public final class BucketTree implements FileTree, AutoCloseable {
     added(path);
     times.replaced(path);
     if (find(path) instanceof Found.Nothing) {
-      local.addFolder(path); // The user may write here, but not read.
+      local.addFolder(path); // The user can't list here, so remember the folder.
     }
   }
 
@@ -385,7 +389,8 @@ public final class BucketTree implements FileTree, AutoCloseable {
       try {
         store.storeFolder(folder);
       } catch (MillraceException _) {
-        // Deleting must work on a full disk, and without write permission.
+        // Deleting must work even on a full disk or without write permission, so keep the folder in
+        // memory instead.
         if (!folder.isEmpty()) {
           local.addFolder(folder);
         }

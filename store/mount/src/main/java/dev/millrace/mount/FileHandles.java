@@ -41,7 +41,8 @@ final class FileHandles {
     private final long generation;
     private volatile boolean wrote;
 
-    /// @param generation what [OpenFile#addWriter] returned
+    /// @param generation identifies the file version that this handle writes to, as returned by
+    ///   [OpenFile#addWriter]
     Writing(OpenFile file, LocalNames local, long generation) {
       this.file = file;
       this.local = local;

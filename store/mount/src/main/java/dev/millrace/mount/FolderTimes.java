@@ -23,7 +23,8 @@ import java.util.function.Supplier;
 final class FolderTimes {
   private static final int MAX_FOLDERS = 100_000;
 
-  /// How long a listing stays valid, for each of its pages.
+  /// How long a listing stays valid, per page of names: a folder that takes three pages to list is
+  /// listed again after three seconds.
   private static final Duration KEPT_PER_PAGE = Duration.ofSeconds(1);
 
   private static final Duration KEPT_IF_TOO_LARGE = Duration.ofMinutes(10);
@@ -39,6 +40,8 @@ final class FolderTimes {
   /// @param newestMillis when the newest file directly in the folder was stored, or 0
   record Contents(Set<String> names, long newestMillis) {}
 
+  /// What is known about one folder.
+  ///
   /// @param sum the sum of the names' hashes, or empty if the names aren't known
   /// @param dueNanos when the folder must be listed again
   private record State(Instant time, Optional<Long> sum, long dueNanos) {}
@@ -66,8 +69,8 @@ final class FolderTimes {
     derived = true;
   }
 
-  /// The time of the newest file, less an offset that depends on the names, so that a deletion
-  /// changes it too.
+  /// Derives a folder's time from its contents. It is the time of the newest file, minus an offset
+  /// that depends on the names, so that a deletion changes it too.
   private static Instant derive(Contents contents, long sum) {
     Instant base =
         contents.newestMillis() > 0 ? Instant.ofEpochMilli(contents.newestMillis()) : WITHOUT_FILES;
@@ -88,6 +91,9 @@ final class FolderTimes {
     }
   }
 
+  /// Returns a folder's modification time, after listing the folder again if the last listing is
+  /// too old.
+  ///
   /// @param listing returns the folder's contents, or empty if it has too many names
   Instant current(String folder, Supplier<Optional<Contents>> listing) {
     State before = state(folder);

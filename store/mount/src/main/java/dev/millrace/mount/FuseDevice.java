@@ -47,6 +47,8 @@ final class FuseDevice implements AutoCloseable {
     return linker.downcallHandle(linker.defaultLookup().findOrThrow(name), type, options);
   }
 
+  /// Mounts a FUSE file system on `point`, using the libfuse at `library`, and returns its device.
+  ///
   /// @throws MillraceException UNSUPPORTED
   static FuseDevice mount(Path library, MountPoint point, String options) {
     int descriptor;

@@ -34,6 +34,9 @@ final class FuseLibrary {
 
   private FuseLibrary() {}
 
+  /// Returns a jFUSE builder that uses this machine's libfuse, after checking that this user can
+  /// mount.
+  ///
   /// @throws MillraceException UNSUPPORTED
   static FuseBuilder builder() {
     Path library = usableLibrary();

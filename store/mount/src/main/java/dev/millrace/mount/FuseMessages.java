@@ -61,7 +61,9 @@ final class FuseMessages {
     return name;
   }
 
-  /// @param nodeId 0 tells the kernel to remember that the name does not exist
+  /// Writes `fuse_entry_out`, the response to a lookup.
+  ///
+  /// @param nodeId the inode number. 0 tells the kernel to remember that the name does not exist
   static void entryOut(ByteBuffer out, long nodeId, Entry entry, Owner owner) {
     out.putLong(nodeId).putLong(0).putLong(CACHE_SECONDS).putLong(CACHE_SECONDS).putLong(0);
     attr(out, nodeId, entry, owner);

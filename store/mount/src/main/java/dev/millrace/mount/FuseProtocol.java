@@ -196,7 +196,7 @@ final class FuseProtocol {
       }
     }
 
-    /// Reads a field of the request's structure.
+    /// Reads a 32-bit field of the request, at an offset from the end of the header.
     private int intAt(int offset) {
       return in.getInt(IN_HEADER_BYTES + offset);
     }
@@ -281,7 +281,7 @@ final class FuseProtocol {
       FuseMessages.attrOut(out, nodeId, inMountRoot() ? MOUNT_ROOT : tree().stat(inode), owner);
     }
 
-    /// The offsets are those of `struct fuse_setattr_in`.
+    /// Handles SETATTR. The numeric offsets are those of `struct fuse_setattr_in`.
     private void setAttributes() {
       InodeTree tree = tree();
       int given = intAt(0);
@@ -315,7 +315,9 @@ final class FuseProtocol {
       }
     }
 
-    /// @param nameOffset the size of the structure before the name
+    /// Creates a file, folder, pipe or socket with the name in the request.
+    ///
+    /// @param nameOffset the size of the request structure, which precedes the name
     private Node make(Entry.Kind kind, int mode, int nameOffset) {
       in.position(IN_HEADER_BYTES + nameOffset);
       return tree().make(inode, fileName(in), kind, mode & MODE_BITS);
@@ -356,7 +358,8 @@ final class FuseProtocol {
       opened(tree().open(inode, emptied), flags);
     }
 
-    /// A file that is open only for writing can't be mapped, so it can bypass the page cache.
+    /// Registers an open file, and writes its handle to the response. A file that is open only for
+    /// writing can't be memory-mapped, so it can bypass the page cache.
     private void opened(Handle file, int flags) {
       long number = lastHandle.incrementAndGet();
       files.put(number, file);

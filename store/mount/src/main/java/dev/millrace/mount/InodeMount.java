@@ -17,7 +17,8 @@ import java.util.function.Supplier;
 /// Unlike [Mount], it implements the kernel's protocol itself, so that the kernel can cache names
 /// and attributes. See decision 256. As with [Mount], the process must not access its own mount.
 public final class InodeMount implements AutoCloseable {
-  /// Each thread has a buffer of a little over 1 MiB outside the heap.
+  /// The number of threads is limited because each has a buffer of a little over 1 MiB outside the
+  /// heap.
   private static final int MAX_THREADS = 64;
 
   private static final int MAX_IDLE_THREADS = 8;
@@ -25,6 +26,8 @@ public final class InodeMount implements AutoCloseable {
   private final MountPoint point;
   private final FuseDevice device;
   private final FuseProtocol protocol;
+
+  /// A helper process that unmounts the folder if this process dies.
   private final Process guard;
   private final AtomicInteger threads = new AtomicInteger();
   private final AtomicInteger idleThreads = new AtomicInteger();
@@ -63,9 +66,10 @@ public final class InodeMount implements AutoCloseable {
     }
   }
 
-  /// Shows a tree until it is hidden, and returns its folder.
+  /// Adds a tree to the mount until `hide` is called, and returns the path of its folder.
   ///
-  /// @param name must never have been used before, because the kernel caches it
+  /// @param name the folder's name. It must never have been used before, because the kernel caches
+  ///   it
   public Path show(String name, InodeTree tree) {
     protocol.add(name, tree);
     return point.path().resolve(name);

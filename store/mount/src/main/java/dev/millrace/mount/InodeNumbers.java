@@ -7,9 +7,10 @@ import java.util.concurrent.atomic.AtomicLong;
 /// Assigns inode numbers in a writable mount. libfuse's own numbers differ between the two names of
 /// a hard link, which `git clone` rejects. Thread-safe.
 ///
-/// A name's *slot* is a hash of the name and its folder's inode number. The slot is also the name's
-/// inode number, unless the name was renamed or removed. Only changes therefore need memory, and
-/// the files in a renamed folder keep their numbers.
+/// A path's default number, its *slot*, is a hash of the file name and the folder's inode number.
+/// Only exceptions are stored: after a rename, the new name keeps the old number, and after a
+/// removal, the name gets a fresh number. The files in a renamed folder therefore keep their
+/// numbers too.
 final class InodeNumbers {
   private static final int MAX_CHANGES = 100_000;
   private static final long ROOT = 1;

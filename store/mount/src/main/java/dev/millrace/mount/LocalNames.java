@@ -15,8 +15,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Supplier;
 
-/// The names that exist in a mount regardless of the store's contents: open files, and folders that
-/// the user couldn't store or may not list. Thread-safe.
+/// Tracks the names that a mount shows even if the store doesn't list them: files that are open,
+/// and folders that the user created but couldn't store or may not list. It also counts the
+/// references to each open file. Thread-safe.
 final class LocalNames {
   private static final int MAX_FOLDERS = 200_000;
 
@@ -29,6 +30,7 @@ final class LocalNames {
   @GuardedBy("this")
   private final NavigableSet<String> folders = new TreeSet<>();
 
+  /// An open file's current path, and the number of references to it.
   private record Use(String path, int count) {}
 
   synchronized Optional<OpenFile> file(String path) {

@@ -34,7 +34,8 @@ final class LookupCache {
         .map(Entry::found);
   }
 
-  /// Returns the stamp that [#put] needs. Take it before querying the store.
+  /// Returns a change counter to pass to [#put]. Read it before querying the store, so that `put`
+  /// can discard a result that a concurrent change has made stale.
   synchronized long stamp() {
     return changes;
   }

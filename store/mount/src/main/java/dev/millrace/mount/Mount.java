@@ -44,6 +44,8 @@ public final class Mount implements AutoCloseable {
   private final MountPoint point;
   private final FuseAdapter adapter;
   private final Fuse fuse;
+
+  /// A helper process that unmounts the folder if this process dies.
   private final Process guard;
 
   private Mount(MountPoint point, FuseAdapter adapter, Fuse fuse, Process guard) {

@@ -19,7 +19,8 @@ public final class MountPoint {
 
   private static final Path TABLE = Path.of("/proc/self/mountinfo");
 
-  /// The field of the mount point in a line of the table, see `proc_pid_mountinfo(5)`.
+  /// The index of the mount point among the fields of a line in `/proc/self/mountinfo`. See
+  /// `proc_pid_mountinfo(5)`.
   private static final int PATH_FIELD = 4;
 
   private static final int DEVICE_FIELD = 2;
@@ -34,13 +35,13 @@ public final class MountPoint {
 
   private final Path path;
 
-  /// The folder need not exist.
+  /// Creates a mount point for a folder, which need not exist yet.
   public MountPoint(Path folder) {
     this.path = real(folder.toAbsolutePath());
   }
 
   /// Resolves symbolic links, because the kernel lists mounts by their real paths. A dead mount
-  /// can't be accessed, so its parent is resolved instead.
+  /// (one whose process was killed) can't be accessed, so its parent is resolved instead.
   private static Path real(Path folder) {
     try {
       return folder.toRealPath();

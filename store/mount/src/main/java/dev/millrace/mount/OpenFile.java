@@ -17,14 +17,14 @@ import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/// A file that programs have open. All its handles share this object, just as they share the
-/// kernel's pages. It shows the version that was current when the first handle was opened. The
-/// first change copies that version into a [Spool], and storing the spool creates a new version.
-/// Thread-safe.
+/// A file that programs have open in a FUSE mount. All its handles share this object, just as they
+/// share the kernel's page cache. It shows the version that was current when the first handle was
+/// opened. The first change copies that version into a [Spool] (a local temporary file), and
+/// storing the spool creates a new version. Thread-safe.
 ///
-/// The file switches to a version that someone else stored when a writer opens it, and after a
-/// conflict. This starts a new *generation*, and writers from earlier generations can no longer
-/// change the file.
+/// If someone else stores a newer version, the file switches to it when a writer opens the file,
+/// and after a conflict. This starts a new *generation*, and writers from earlier generations can
+/// no longer change the file.
 final class OpenFile {
   private static final int USUAL_MODE = 0644;
 
@@ -132,7 +132,8 @@ final class OpenFile {
     return state != State.STORED && !removed();
   }
 
-  /// Makes `copy` the file's base version, if it has the same contents.
+  /// Switches to `copy`, a version created by renaming the file or changing its attributes,
+  /// provided that it has the same contents as the current base version.
   synchronized void copied(Found.File copy) {
     if (isBasedOn(copy)) {
       base = Optional.of(copy);
@@ -258,7 +259,8 @@ final class OpenFile {
     return Optional.of(count);
   }
 
-  /// Stores a copy of `source` as this file, and returns true, if the file is empty.
+  /// If this file is empty, stores a copy of `source` under its name without transferring the
+  /// bytes. Returns whether it did.
   synchronized boolean fill(ObjectRef source) {
     String at = path;
     if (at == null || facts.sizeBytes() > 0 || !isBasedOn(parts.store().find(at))) {
@@ -298,6 +300,8 @@ final class OpenFile {
     }
   }
 
+  /// Returns the file's spool, creating it on the first change.
+  ///
   /// @param keptBytes how many bytes of the current version to copy into a new spool
   @GuardedBy("this")
   private Spool spool(long keptBytes) {

@@ -24,6 +24,8 @@ import org.cryptomator.jfuse.api.Fuse;
 final class OperationTable {
   /// A function pointer in the structure. Its index is part of libfuse's binary interface.
   private record Slot(int index, FunctionDescriptor signature) {
+    /// Creates the slot of a function that takes a path and returns an `int`.
+    ///
     /// @param further the parameters after the path
     static Slot of(int index, MemoryLayout... further) {
       return new Slot(

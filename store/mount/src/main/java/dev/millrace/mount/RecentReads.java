@@ -7,8 +7,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
 
-/// Remembers the most recently opened files. A program copies a file by reading it and writing
-/// another, so one of them may be the source of a new file. Thread-safe.
+/// Remembers the files most recently opened in a mount. A program copies a file by reading it and
+/// writing another, so these are the candidate sources of a new file. The store is told about them,
+/// so that erasing the original also finds the copy. Thread-safe.
 final class RecentReads {
   private static final int MAX_ENTRIES = 256;
   private static final int CANDIDATES = 16;

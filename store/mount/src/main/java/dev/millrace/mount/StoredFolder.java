@@ -43,8 +43,8 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/// Reads and writes the stored objects under a prefix by their relative paths. Every call has a
-/// deadline. Thread-safe.
+/// A FUSE mount's access to the store: it reads and writes the objects under one bucket prefix, by
+/// their relative paths. Every call has a deadline. Thread-safe.
 final class StoredFolder {
   /// The number of keys that one lookup lists. Few other keys sort between `a` and `a/`.
   private static final int LOOKUP_ENTRIES = 8;
@@ -79,6 +79,7 @@ final class StoredFolder {
   private final RecentReads reads = new RecentReads();
 
   /// @param prefix either empty or ending with `/`
+  /// @param copies is told about each written file that may be a copy of a recently read file
   StoredFolder(
       Files files,
       BucketName bucket,
@@ -159,7 +160,7 @@ final class StoredFolder {
     send(folder, request, InputStream::nullInputStream);
   }
 
-  /// The first files at any depth under a folder.
+  /// Returns up to `most` files at any depth under a folder.
   List<Found.File> under(String folder, int most) {
     return page(folder, request(head(folder), "").limitedTo(most)).entries().stream()
         .map(this::file)
@@ -295,7 +296,7 @@ final class StoredFolder {
       @Override
       public int read(byte[] target, int offset, int length) throws IOException {
         int count = body.read(target, offset, length);
-        progress.restart(); // check after reading: an abandoned put's file may change
+        progress.restart(); // after the read: an abandoned put's file may change
         return count;
       }
     };

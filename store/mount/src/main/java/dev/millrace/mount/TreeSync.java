@@ -23,7 +23,8 @@ public final class TreeSync {
     times.deriveFromContents();
   }
 
-  /// Stores the unsaved changes of the open files whose paths are `wanted`, up to a size.
+  /// Stores the unsaved changes of the open files that are at most `maxBytes` long and whose paths
+  /// match `wanted`.
   public void storeOpenFiles(long maxBytes, Predicate<String> wanted) {
     local
         .filesUnder("")

@@ -19,8 +19,8 @@ import dev.millrace.wire.restore.RestoreCalls;
 import java.time.Duration;
 import java.util.Optional;
 
-/// Lets a master read chunks from whichever storage node has them, even if the catalog knows
-/// neither the chunks nor their volumes. Thread-safe.
+/// Lets a master that is restoring a lost catalog read chunks from whichever storage node has them.
+/// It asks every node, because there is no catalog to say where a chunk is. Thread-safe.
 public final class AnyNodeChunks implements ChunkService {
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
 

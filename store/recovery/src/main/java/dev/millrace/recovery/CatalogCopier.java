@@ -56,7 +56,8 @@ import org.slf4j.LoggerFactory;
 ///
 /// The copies of the log form a chain: each starts right after the previous one, and one ends at
 /// each checkpoint. A restore can therefore detect a gap, and can reach any moment between two
-/// checkpoints. Each new lineage of the catalog starts with a checkpoint.
+/// checkpoints. A restore or rebuild starts a new history of the log (a `Lineage`, or life), whose
+/// copies begin with a checkpoint.
 ///
 /// Copies older than [#RETENTION] are deleted. The newest checkpoint before that time and
 /// everything after it are kept (see [CopyExpiry]), so that every later moment can be restored.
@@ -198,7 +199,8 @@ public final class CatalogCopier {
       checkpointDue = true;
       return;
     }
-    // Without a tagged checkpoint, a restore must read the headers of all chunks.
+    // Take a new checkpoint if the last one's chunk ids lack the `CatalogTag`. Without that tag, a
+    // restore must read the headers of all chunks to find the copies.
     boolean due = !isTagged(last.get());
     LostChunks losses = content.losses();
     boolean anyLost = losses.possible();
@@ -226,8 +228,9 @@ public final class CatalogCopier {
     copiedIndex = end;
   }
 
-  /// Whether a checkpoint is due because copies from before an erasure still exist. Old copies are
-  /// deleted only after a checkpoint, so one is taken each day until they are gone.
+  /// Whether a checkpoint is due because copies from before an erasure still exist, and so still
+  /// contain the erased files' metadata. Old copies are deleted only after a checkpoint, so one is
+  /// taken each day until they are gone.
   private boolean holdsErased() {
     List<Listed> lists = new ErasedListFile(catalog, content, ids).versions();
     if (lists.isEmpty()) {
@@ -241,7 +244,8 @@ public final class CatalogCopier {
             .flatMap(life -> copies(ListRequest.all(BucketName.CATALOG, life + "checkpoint/")))
             .mapToLong(copy -> ((CopyName.Checkpoint) copy.name()).madeMillis())
             .summaryStatistics();
-    // Allow an hour, because the list is written before the files are destroyed.
+    // Assume that the erasure ended an hour after the list of erased files was written, because the
+    // list is written before the files are destroyed.
     long endedMillis = lists.getFirst().createdMillis() + Duration.ofHours(1).toMillis();
     return made.getMin() <= endedMillis
         && clock.currentMillis() - made.getMax() >= Duration.ofDays(1).toMillis();
@@ -337,6 +341,8 @@ public final class CatalogCopier {
     void writeTo(OutputStream sink) throws IOException;
   }
 
+  /// Stores a copy as a file in the `.catalog` bucket.
+  ///
   /// @param meanwhile runs before each write
   private void put(CopyName name, Body body, Runnable meanwhile) {
     VersionId version = new VersionId(ids.timeOrdered());
@@ -369,8 +375,8 @@ public final class CatalogCopier {
   }
 
   /// Returns an ETag that is unique but isn't an MD5, as its `-` indicates. Computing the MD5 of
-  /// the copies would use as much CPU time as storing small objects, and authenticated encryption
-  /// already shows whether a copy is intact.
+  /// the copies would use as much CPU time as storing the small objects that they record, and
+  /// authenticated encryption already shows whether a copy is intact.
   private static String etag(VersionId version) {
     return version + "-1";
   }

@@ -17,10 +17,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/// A checkpoint or a range of log entries, reassembled from the chunks in the volumes.
+/// One backup copy of the catalog, either a checkpoint or a range of log entries, reassembled from
+/// the chunks in the volumes.
 record CatalogCopy(CopyName name, Salvaged content) {
-  /// Orders copies by lineage, and then by their last entry. A checkpoint sorts after the log copy
-  /// that ends with the same entry.
+  /// Orders copies by lineage (the history of the log that they belong to; a restore starts a new
+  /// one), and then by their last entry. A checkpoint sorts after the log copy that ends with the
+  /// same entry.
   static final Comparator<CatalogCopy> ORDER =
       Comparator.comparing((CatalogCopy copy) -> copy.name().lineage())
           .thenComparingLong(copy -> copy.name().lastIndex())
@@ -62,7 +64,8 @@ record CatalogCopy(CopyName name, Salvaged content) {
         }
       };
 
-  /// Returns a salvaged object as a copy of the catalog, if it is one.
+  /// Interprets a file that was reassembled from its chunks as a copy of the catalog. Returns empty
+  /// for any other file.
   static Optional<CatalogCopy> of(Salvaged salvaged) {
     return CopyName.of(salvaged.key(), salvaged.version())
         .map(name -> new CatalogCopy(name, salvaged));

@@ -27,8 +27,9 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Rebuilds a catalog from the recovery headers of the chunks. This is the last resort, because the
-/// headers lack much of what a catalog contains.
+/// Rebuilds a catalog from the recovery headers of the chunks, each of which records the file that
+/// its chunk belongs to. This is the last resort, because the headers lack much of what a catalog
+/// contains.
 public final class CatalogFromChunks {
   private final RecoveryParts parts;
   private final CatalogLocation location;

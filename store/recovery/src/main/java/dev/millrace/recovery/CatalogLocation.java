@@ -16,8 +16,11 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// Manages a home's catalog folders: the catalog in use, and the catalogs that it replaced, which
-/// are named `catalog.replaced-NUMBER`. Newer ones have larger numbers.
+/// Manages the catalog folders in a node's data directory: the catalog in use, and the catalogs
+/// that it replaced, which are named `catalog.replaced-NUMBER`. Newer ones have larger numbers.
+///
+/// Each restored or rebuilt catalog starts a new history of the log, called a *life* (see
+/// `Lineage`). Lives are numbered, so that backup copies from different histories can be ordered.
 final class CatalogLocation {
   private static final String REPLACED = ".replaced-";
 
@@ -62,10 +65,10 @@ final class CatalogLocation {
     return Long.parseLong(name.substring(name.lastIndexOf('-') + 1));
   }
 
-  /// Returns the number for a new life, which is higher than that of every catalog in this home and
-  /// of every copy.
+  /// Returns the number for a new life, which is higher than that of every catalog in this data
+  /// directory and of every backup copy.
   ///
-  /// @param copied the lineages of all copies
+  /// @param copied the lineages of all backup copies
   long nextLife(Stream<Lineage> copied) {
     List<Path> folders = new ArrayList<>(replaced());
     folders.add(catalog);

@@ -34,15 +34,17 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/// Restores a lost or damaged catalog from its copies in the volumes. The new catalog is created
-/// next to the old one, and replaces it only when it is complete. The old one is kept under another
-/// name.
+/// Restores a lost or damaged catalog from its backup copies in the volumes, which are checkpoints
+/// and ranges of log entries. The new catalog is created next to the old one, and replaces it only
+/// when it is complete. The old one is kept under another name. The new catalog starts a new
+/// numbered history of the log, called a life or lineage (see `Lineage`).
 ///
-/// Copies are ordered by their contents ([CopyHistory]). When a copy turns out to be damaged, it is
-/// left out, and a new plan is made from the others.
+/// Copies are ordered by their position in the log ([CopyHistory]). When a copy turns out to be
+/// damaged, it is left out, and a new plan is made from the others.
 ///
-/// It first reads only the chunks with the [CatalogTag]. It reads the headers of all chunks when a
-/// copy without the tag may matter.
+/// To find the copies, it first reads only the chunks whose ids carry the [CatalogTag]. Older
+/// releases didn't tag their copies, so it reads the headers of all chunks when an untagged copy
+/// may matter.
 public final class CatalogRecovery {
   /// The maximum number of copies after a gap that a restore lists in its result.
   private static final int NAMED_COPIES = 100;
@@ -161,9 +163,9 @@ public final class CatalogRecovery {
     }
   }
 
-  /// Whether a plan based on only the tagged copies is the same as one based on all copies. Once
-  /// format 9 is in force, no release that writes untagged copies can run, and an earlier untagged
-  /// copy shows up as a gap.
+  /// Whether a plan based on only the tagged copies is the same as one based on all copies. It is
+  /// if the plan has no gap and reaches data format 9: from then on, no release that writes
+  /// untagged copies can run, and an earlier untagged copy would show up as a gap.
   private boolean needsNoOthers(CopyHistory tagged, Plan plan) {
     Place end = new Place(plan.base().name().lineage(), Math.min(plan.end(), plan.throughIndex()));
     return tagged.copies().noneMatch(plan::lacks)
@@ -173,7 +175,8 @@ public final class CatalogRecovery {
                 entry -> EntryCodec.read(entry.body().toArray()).format() >= FeatureFormat.INDEXES);
   }
 
-  /// Whether the catalog can be restored from a copy. Reads the copy.
+  /// Returns whether a readable checkpoint exists, from which the catalog can be restored. This
+  /// reads the whole checkpoint.
   boolean possible() {
     return Stream.of(ChunkScan.Scope.values())
         .anyMatch(scope ->
@@ -185,7 +188,7 @@ public final class CatalogRecovery {
   }
 
   /// Returns the number for a new life, which is higher than that of every copy and of every
-  /// catalog in this home.
+  /// catalog in this data directory.
   long nextLife() {
     return withHistory(
             ChunkScan.Scope.TAGGED,
@@ -342,8 +345,8 @@ public final class CatalogRecovery {
   }
 
   private static void replace(CatalogCommand<?> command, Catalog catalog) {
-    // The ledger will report a version whose chunks are gone. The other versions are still worth
-    // restoring.
+    // Ignore missing chunks. The affected version will be reported as lost, and the other versions
+    // are still worth restoring.
     Failures.tolerating(ErrorCode.CHUNK_GONE, () -> catalog.execute(command));
   }
 

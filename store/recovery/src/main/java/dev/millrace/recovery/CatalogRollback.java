@@ -11,8 +11,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
-/// Undoes a restore or a rebuild by reinstating the catalog that it replaced. The catalog that was
-/// in use is kept in the same way.
+/// Undoes a catalog restore or rebuild by reinstating the catalog that it replaced. The catalog
+/// that was in use until now is kept as a replaced catalog in turn.
 public final class CatalogRollback {
   private final RecoveryParts parts;
   private final CatalogLocation location;
@@ -34,7 +34,8 @@ public final class CatalogRollback {
   ///   any
   public record Result(String name, long versions, long withoutBytes, Optional<String> access) {}
 
-  /// Verifies a replaced catalog, copies it into the volumes as the newest copy, and reinstates it.
+  /// Verifies a replaced catalog, stores a backup copy of it in the volumes so that a later restore
+  /// picks it as the newest, and reinstates it.
   ///
   /// @param name the name of its folder, or empty for the most recently replaced catalog
   /// @throws MillraceException NO_SUCH_FILE if there is no such catalog, or CORRUPT_CATALOG or

@@ -23,13 +23,15 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Reads the recovery headers of chunks.
+/// Scans the local disks and reads the chunks' recovery headers, each of which records the file
+/// that its chunk belongs to. This lets a restore or rebuild reassemble files without a catalog.
 final class ChunkScan {
   private static final Logger LOG = LoggerFactory.getLogger(ChunkScan.class);
 
   /// Which chunks are read.
   enum Scope {
-    /// Only the chunks with the [CatalogTag] are read.
+    /// Only the chunks whose ids carry the [CatalogTag], which marks the catalog's backup copies,
+    /// are read.
     TAGGED,
     ALL
   }

@@ -141,13 +141,15 @@ public final class ClusterCopies {
     return missing.stream().map(NodeId::brief).collect(Collectors.joining(", "));
   }
 
-  /// The highest lineage that any node knows.
+  /// Returns the highest lineage that any node knows. The lineage number increases whenever the
+  /// cluster's catalog is restored or recovered.
   public long lineage() {
     return lineage;
   }
 
-  /// Stores in `target` one instance of each catalog chunk that has the
-  /// [dev.millrace.model.CatalogTag]. A damaged chunk is taken from the next node that has it.
+  /// Stores in `target` one instance of each chunk whose id carries the
+  /// [dev.millrace.model.CatalogTag], which marks the catalog's copies. A damaged chunk is taken
+  /// from the next node that has it.
   ///
   /// @param scratch a folder for temporary files
   public void collectTagged(Disks target, Path scratch) {
@@ -257,7 +259,7 @@ public final class ClusterCopies {
   }
 
   /// Adds the volumes that were created after the restored state. Otherwise their numbers would be
-  /// reused, and their chunks wouldn't be kept for a day.
+  /// reused, and their chunks wouldn't get the usual day before they are deleted as orphans.
   public void addLaterVolumes(Catalog restored) {
     volumes.addTo(restored, present.getFirst());
   }

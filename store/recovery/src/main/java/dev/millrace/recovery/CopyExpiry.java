@@ -6,9 +6,10 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Decides which copies of the catalog have expired. Copies are ordered by their position in the
-/// log. Timestamps determine only a checkpoint's age, and if they contradict the log order, the
-/// copy is treated as the younger.
+/// Decides which backup copies of the catalog have expired. Copies are ordered by their position in
+/// the log. Timestamps are used only to determine a checkpoint's age. If a checkpoint's timestamp
+/// is earlier than its predecessor's, it gets the predecessor's, so a wrong clock makes it expire
+/// later rather than sooner.
 final class CopyExpiry {
   private CopyExpiry() {}
 

@@ -7,13 +7,14 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/// All copies of the catalog that were found, in log order, with methods that work out what can be
-/// restored from them. It doesn't use timestamps, and streams the copies instead of keeping them in
-/// memory.
+/// All backup copies of the catalog that were found (checkpoints and ranges of log entries), in log
+/// order, with methods that work out what can be restored from them. It doesn't use timestamps, and
+/// streams the copies instead of keeping them in memory.
 ///
 /// @param source supplies the copies in [CatalogCopy#ORDER], and may be called repeatedly
 record CopyHistory(Supplier<Stream<CatalogCopy>> source) {
-  /// The position of an entry in one life of the log.
+  /// The position of a log entry. The lineage identifies the history of the log that the entry
+  /// belongs to, since every restore starts a new one.
   record Place(Lineage lineage, long index) implements Comparable<Place> {
     @Override
     public int compareTo(Place other) {

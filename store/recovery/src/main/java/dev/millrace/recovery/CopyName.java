@@ -10,18 +10,19 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// The key of a catalog copy in the bucket `.catalog`. Numbers are padded with zeros, so that keys
-/// sort numerically:
+/// The key of a backup copy of the catalog in the bucket `.catalog`. Numbers are padded with zeros,
+/// so that keys sort numerically:
 ///
 /// ```
 /// life/LIFE-LOG/checkpoint/INDEX-MILLIS   the state after that log entry
 /// life/LIFE-LOG/log/FIRST-LAST            the log entries in that range
 /// ```
 ///
-/// LIFE and LOG come from the [Lineage], and MILLIS is the time at which the checkpoint was copied.
-/// Older releases didn't count lives. Their copies are called *unmarked*: they have neither
-/// `life/LIFE-LOG/` nor `-MILLIS`, and belong to life 0, before all others. [UnmarkedCopies]
-/// separates their logs.
+/// LIFE and LOG come from the [Lineage], which identifies one history (life) of the log. Every
+/// restore starts a new life. MILLIS is the time at which the checkpoint was copied. Older releases
+/// didn't count lives. Their copies are called *unmarked*: they have neither `life/LIFE-LOG/` nor
+/// `-MILLIS`, and belong to life 0, before all others. [UnmarkedCopies] works out which of them
+/// belong to the same log.
 sealed interface CopyName {
   /// The life number assigned to copies whose keys don't include one.
   long UNMARKED = 0;

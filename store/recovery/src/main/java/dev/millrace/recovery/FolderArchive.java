@@ -18,8 +18,8 @@ final class FolderArchive {
 
   static void write(Path folder, List<String> names, OutputStream sink) throws IOException {
     ZipOutputStream zip = new ZipOutputStream(sink);
-    // Don't compress: the tables' contents are already encrypted, random or compressed. Trying to
-    // used half of the CPU time on a node that stored small objects.
+    // Don't compress, because the tables' contents are already encrypted, random or compressed.
+    // Compression used half of the CPU time on a node that stored small objects.
     zip.setLevel(Deflater.NO_COMPRESSION);
     for (String name : names) {
       zip.putNextEntry(new ZipEntry(name));

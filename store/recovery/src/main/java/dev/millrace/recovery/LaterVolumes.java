@@ -17,8 +17,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/// Recreates the rows of volumes that a restored catalog doesn't know, based on what the nodes
-/// hold. Not thread-safe.
+/// Recreates the catalog records of volumes that a restored catalog doesn't know because they were
+/// created later, based on what the nodes hold. Not thread-safe.
 final class LaterVolumes {
   private final TreeMap<Long, Set<VolumePart>> parts = new TreeMap<>();
 
@@ -26,6 +26,9 @@ final class LaterVolumes {
     parts.computeIfAbsent(Shard.owner(part.stored()).value(), _ -> new LinkedHashSet<>()).add(part);
   }
 
+  /// Adds a closed volume to the restored catalog for every unknown volume number, up to the
+  /// highest that was found.
+  ///
   /// @param anyNode the member to use for a volume of which nothing was found
   void addTo(Catalog restored, NodeId anyNode) {
     long last = parts.isEmpty() ? 0 : parts.lastKey();
@@ -41,8 +44,8 @@ final class LaterVolumes {
     }
   }
 
-  /// Builds the command that creates a volume's row, preferring full copies to shards. Repair fills
-  /// the members from any other parts before it deletes them.
+  /// Builds the command that creates a volume's record, preferring full copies to shards. If nodes
+  /// also hold the volume in another form, a later repair uses that data before deleting it.
   private static CatalogCommand.CreateVolume row(VolumeId id, Set<VolumePart> found) {
     List<NodeId> copies = holders(found, id).toList();
     if (!copies.isEmpty()) {
@@ -52,7 +55,8 @@ final class LaterVolumes {
         Shard.in(found.iterator().next().stored()).orElseThrow().policy();
     List<NodeId> members = new ArrayList<>();
     for (int index = 0; index < policy.members(); index++) {
-      // No node has such an id, so the position is repaired like that of a removed node.
+      // If no node has this shard, use an id that no node has. The shard is then repaired as if its
+      // node had been removed.
       NodeId vacant = new NodeId(new Id128(-1, index));
       members.add(
           holders(found, new Shard(id, policy, index).stored())

@@ -13,10 +13,10 @@ import dev.millrace.model.StoredVersion;
 import dev.millrace.model.catalog.Precondition;
 import java.util.Optional;
 
-/// Stores again the content of versions that the cluster's catalog has lost. The content gets new
-/// chunks, because its old volume numbers may have been reused.
+/// Stores the content of versions that the cluster's catalog has lost as new files. The content
+/// gets new chunks, because its old volume numbers may have been reused.
 ///
-/// @param lost a content store that reads without using the catalog
+/// @param lost a content store that reads the old chunks without using the catalog
 public record LostFiles(ContentStore lost, Files files) {
   /// Stores a version as `BUCKET/KEY` in `target`, creating that bucket if necessary. If the
   /// resulting key is too long, the version's id is used instead of `KEY`.

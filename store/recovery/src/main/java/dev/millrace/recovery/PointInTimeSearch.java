@@ -3,14 +3,17 @@ package dev.millrace.recovery;
 import dev.millrace.recovery.CopyHistory.Place;
 import java.util.Optional;
 
-/// Finds the position in the log that corresponds to a point in time, in a single pass. Not
-/// thread-safe.
+/// Finds the position in the catalog's log that corresponds to a point in time, in a single pass.
+/// Not thread-safe.
 ///
 /// Each entry and checkpoint has a timestamp, but clocks get changed or are wrong for a while, so
 /// no single timestamp is reliable. The result is therefore the position that the fewest entries
 /// contradict, and the last such position in a tie. An entry contradicts a position if it is at or
 /// before the position but is later than the requested time, or vice versa. Timestamps in the
 /// future are ignored.
+///
+/// For example, with the timestamps 1, 9, 2, 3, 8, 9 and the requested time 5, the result is the
+/// entry with timestamp 3. Only the first 9 contradicts it.
 final class PointInTimeSearch {
   private final long wantedMillis;
   private final long nowMillis;

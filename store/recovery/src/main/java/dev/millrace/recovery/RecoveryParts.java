@@ -23,11 +23,13 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.ToLongBiFunction;
 
-/// The components of a home that are needed to restore its catalog, and that work without one.
+/// The components of a node that are needed to restore its catalog, and that work without one.
 ///
-/// @param codec decrypts the recovery headers of chunks
+/// @param codec decrypts the recovery headers of chunks, which record the file that each chunk
+///   belongs to
 /// @param contents creates a content store that uses the given catalog
-/// @param inUse the configuration of the home's catalog, whose folder may be missing
+/// @param inUse the configuration of the node's catalog, whose folder may be missing
+/// @param revocations keeps a restored catalog from bringing back revoked access
 /// @param erasures applies the recorded erasures to a catalog, and returns how many versions it
 ///   destroyed
 public record RecoveryParts(

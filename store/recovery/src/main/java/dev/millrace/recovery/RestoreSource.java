@@ -86,8 +86,9 @@ public record RestoreSource(ClusterView view, Disks disks, Path catalog) {
         Limits.PAGE_ENTRIES);
   }
 
-  /// Returns the headers of a volume's tagged chunks. If there are none, it returns one untagged
-  /// header instead, because the caller must learn of every volume.
+  /// Returns the headers of a volume's chunks that carry the `CatalogTag`, which marks the
+  /// catalog's backup copies. If there are none, it returns one other header instead, because the
+  /// caller must learn of every volume.
   private Stream<ChunkInfo> taggedHeaders(VolumeId volume, ChunkId after) {
     ChunkId before = CatalogTag.before(volume);
     List<ChunkInfo> tagged =

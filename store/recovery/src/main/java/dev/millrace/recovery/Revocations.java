@@ -3,13 +3,14 @@ package dev.millrace.recovery;
 import dev.millrace.net.Catalog;
 import java.util.Optional;
 
-/// Prevents a catalog that is about to replace the catalog in use from bringing back revoked
-/// access.
+/// Prevents a restored catalog, which is about to replace the catalog in use, from bringing back
+/// access that has been revoked since.
 @FunctionalInterface
 public interface Revocations {
   /// Applies the revocations to `next`, and returns a message for the operator if there is anything
   /// to report.
   ///
+  /// @param next the restored catalog
   /// @param newest a catalog that has every acknowledged change. If it is empty, the most recent
   ///   revocations are unknown
   Optional<String> keep(Catalog next, Optional<Catalog> newest);

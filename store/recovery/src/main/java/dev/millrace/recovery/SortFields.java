@@ -8,7 +8,7 @@ import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
 
-/// Writes the values that a recovery sorts to its temporary files, and reads them back.
+/// Serializes ids and keys for the temporary files in which catalog recovery sorts chunk headers.
 final class SortFields {
   private SortFields() {}
 

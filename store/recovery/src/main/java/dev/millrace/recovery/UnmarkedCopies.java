@@ -9,11 +9,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Separates the logs of *unmarked* copies, which an older release wrote without a lineage in their
-/// names.
+/// Works out which history each backup copy of the catalog belongs to, for copies from an older
+/// release. A copy is either a checkpoint or a range of log entries. Newer copies have the
+/// history's id (its *lineage*) in their names, but these *unmarked* ones don't.
 ///
-/// Most homes only ever had one log, so the index orders their copies. However, restoring to an
-/// earlier moment started a second log that reused the same indexes. This is detected when two
+/// Most stores only ever had one log, so the entry index orders their copies. However, restoring to
+/// an earlier moment started a second log that reused the same indexes. This is detected when two
 /// copies have different entries at the same index, and only then are the copies' timestamps used
 /// to order the logs. A new log starts at each checkpoint that doesn't continue the previous log.
 final class UnmarkedCopies {

@@ -22,9 +22,13 @@ import java.util.OptionalLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Reassembles versions from the recovery headers of their chunks. Chunks may be added in any
-/// order. They are sorted in temporary files, and only one version's extents are in memory at a
-/// time.
+/// Reassembles file versions without a catalog, from the *recovery headers* stored with their
+/// chunks. Each header gives the chunk's file and its position in it. A version consists of one or
+/// more *pieces*, each written separately by a job's task or as part of an upload, and each piece
+/// is a sequence of chunks (*extents*).
+///
+/// Chunks may be added in any order. They are sorted in temporary files, and only one version's
+/// extents are in memory at a time.
 ///
 /// A version is complete if its pieces are numbered from 0 to the last piece without a gap. The
 /// same must hold for the extents of each piece, and their offsets must match their lengths. If a
@@ -36,6 +40,7 @@ final class VersionSalvage implements AutoCloseable {
   record Salvaged(
       BucketName bucket, ObjectKey key, VersionId version, WrappedKey dataKey, Manifest manifest) {}
 
+  /// A chunk, and the file position that its header claims for it.
   private record Claim(ChunkId chunk, int plainBytes, RecoveryHeader recovery) {}
 
   private static final Comparator<Claim> ORDER =

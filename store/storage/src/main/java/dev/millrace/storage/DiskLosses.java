@@ -43,7 +43,8 @@ public final class DiskLosses implements LostChunks {
 
   /// Loads the saved damage, and marks those chunks as damaged on the disks.
   ///
-  /// @param complete tells whether a census has found every chunk. It must not block
+  /// @param complete tells whether every chunk in the catalog is known to be present on the disks.
+  ///   It must not block
   public DiskLosses(Disks disks, Path folder, BooleanSupplier complete) {
     this.disks = disks;
     this.folder = folder;

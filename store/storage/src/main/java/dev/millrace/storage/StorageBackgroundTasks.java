@@ -24,8 +24,9 @@ import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 
-/// Runs the background work of a storage node in a cluster: it executes the leader's orders, scrubs
-/// and compacts. The node never decides on its own to delete a chunk. Thread-safe.
+/// Runs the background work of a storage node in a cluster. It executes the leader's commands for
+/// volumes (groups of chunks), verifies the stored data (*scrubbing*), and reclaims the space of
+/// deleted chunks (*compaction*). The node never decides on its own to delete a chunk. Thread-safe.
 public final class StorageBackgroundTasks implements Registration {
 
   private static final Duration LEADER_TIMEOUT = Duration.ofSeconds(5);
@@ -89,7 +90,7 @@ public final class StorageBackgroundTasks implements Registration {
     try {
       return peers.callLeader(VolumeCalls.ROW, volume, LEADER_TIMEOUT);
     } catch (MillraceException _) {
-      return Optional.empty(); // The next leader's census will find the damage.
+      return Optional.empty(); // The next leader's check will find the damage.
     }
   }
 

@@ -42,12 +42,14 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Implements the volume operations that the leader orders, such as opening, sealing, copying and
-/// listing, on this node's own disks. Thread-safe.
+/// Executes the leader's commands for volumes (groups of chunks) on this node's own disks: opening
+/// and sealing a volume, copying its chunks from another node (*pull*), reconstructing them from
+/// shards (*rebuild*), and listing its intact chunks (*census*). The *inventory* summarises all the
+/// node's disks and volumes. Thread-safe.
 public final class StorageVolumes implements VolumeService {
   private static final Logger LOG = LoggerFactory.getLogger(StorageVolumes.class);
 
-  /// The number of chunks that one order processes concurrently, so that they share the disk's
+  /// The number of chunks that one command processes concurrently, so that they share the disk's
   /// syncs.
   private static final int AT_A_TIME = 8;
 

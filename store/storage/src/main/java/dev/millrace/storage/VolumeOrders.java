@@ -52,6 +52,8 @@ final class VolumeOrders implements Registration {
   @GuardedBy("this")
   private FencingToken newest = FencingToken.NONE;
 
+  /// Starts serving the leader's orders.
+  ///
   /// @throws MillraceException ACCESS_DENIED if a disk belongs to another cluster
   VolumeOrders(VolumeService volumes, Disks disks, ClusterView view, Procedures procedures) {
     this.disks = disks;

@@ -13,8 +13,8 @@ import java.util.List;
 /// Appends new chunks to a volume: reserves space for each record, writes it, syncs it and
 /// publishes it in the index. [DiskVolume] describes these steps. Thread-safe.
 final class Appender {
-  /// The maximum number of chunks in a volume. It limits the size of the volume's census, and the
-  /// number of passes that a scrub makes over its index.
+  /// The maximum number of chunks in a volume. It limits the size of a listing of the volume's
+  /// chunks, and the number of passes that a scrub makes over its index.
   static final int MAX_CHUNKS = 2_000_000;
 
   private final DiskVolume volume;

@@ -7,16 +7,18 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.HexFormat;
 
-/// A segment or index run file that is opened on demand, and stays open only while [OpenFiles]
-/// caches its handle. Instances are kept small, because a node has one for each segment.
+/// One of a volume's files: a segment, which holds chunk records, or an index run, which is a
+/// sorted file of index entries. The file is opened on demand, and stays open only while
+/// [OpenFiles] caches its handle. Instances are kept small, because a node has one for each
+/// segment.
 final class CachedFile implements SegmentFile {
   private final DiskVolume volume;
   private final int number;
   private final String suffix;
   private volatile boolean closed;
 
-  /// The segment's [DiskIo#key] when it was first opened, used to detect a replaced file. Index
-  /// runs detect this with a nonce in their pages instead.
+  /// The hash of the segment's inode ([DiskIo#key]) when it was first opened, used to detect a
+  /// replaced file. Index runs detect this with a nonce in their pages instead.
   private volatile int key = DiskIo.NO_FILE;
 
   @FunctionalInterface
@@ -51,7 +53,8 @@ final class CachedFile implements SegmentFile {
     return volume.context.io().open(path());
   }
 
-  /// Marks the disk as absent, and throws, if a different file now exists at this file's path.
+  /// Throws if a different file now exists at this file's path. The disk is then marked as absent,
+  /// and isn't used again until the node restarts.
   void checkNotReplaced() throws IOException {
     var _ = isInPlace();
   }

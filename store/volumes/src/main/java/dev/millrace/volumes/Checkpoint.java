@@ -9,8 +9,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Saves a volume's index. The in-memory changes are merged with the newest small runs into a new
-/// run, and then the index manifest is written.
+/// Saves a volume's index, which maps its chunks to their locations in the segment files. On disk,
+/// the index consists of sorted, immutable files called *runs*, and a manifest that lists them, as
+/// in an LSM tree. The in-memory changes are merged with the newest small runs into a new run, and
+/// then the manifest is written.
 ///
 /// The state is captured while no change is in progress and all records are durable. The saved
 /// index therefore matches a scan of the segments up to their saved lengths. Writers are blocked
@@ -28,7 +30,10 @@ final class Checkpoint {
     this.volume = volume;
   }
 
+  /// The captured state that is to be saved.
+  ///
   /// @param manifest the manifest to write, with its list of runs still empty
+  /// @param sync whether to sync the index files, which is skipped for small volumes
   private record State(VolumeIndex.View view, IndexManifest manifest, boolean sync) {}
 
   /// Saves the index if it has changed and the volume is healthy. A failure is logged, and the

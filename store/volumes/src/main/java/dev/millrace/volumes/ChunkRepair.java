@@ -9,6 +9,6 @@ public interface ChunkRepair {
   /// Never supplies a copy.
   ChunkRepair NONE = damage -> Optional.empty();
 
-  /// A good copy of the damaged chunk (same id), or empty when there is none.
+  /// Returns a good copy of the damaged chunk, with the same id, or empty if there is none.
   Optional<EncryptedChunk> repair(Damage damage);
 }

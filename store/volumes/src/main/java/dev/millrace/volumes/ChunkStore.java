@@ -33,7 +33,8 @@ import org.jspecify.annotations.Nullable;
 /// delete that failed with IO_ERROR, or was interrupted by a crash, may turn out to have succeeded
 /// once the store is reopened, but it is never partly applied.
 public interface ChunkStore extends AutoCloseable {
-  /// Moves a volume to a new epoch, creating the volume if necessary. If the epoch is open, the
+  /// Moves a volume to a new epoch, creating the volume if necessary. The epoch is a number that
+  /// the leader raises to shut out writers with outdated information. If the new epoch is open, the
   /// volume then accepts only writes that carry it; otherwise it accepts none. Returns once the
   /// change is durable and all previously admitted writes have finished.
   void enter(VolumeId volume, VolumeEpoch epoch);
@@ -75,7 +76,7 @@ public interface ChunkStore extends AutoCloseable {
   /// throughout the listing appears exactly once.
   List<ChunkId> chunks(VolumeId volume, @Nullable ChunkId after, int limit);
 
-  /// A page of the chunks of all volumes, in the order of their ids.
+  /// Lists one page of the chunks of all volumes, in id order.
   List<ChunkId> chunks(@Nullable ChunkId after, int limit);
 
   /// Reads every chunk of a volume and verifies all checksums, at the rate that `throttle` allows.

@@ -18,8 +18,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Reclaims a volume's garbage by copying the live chunks of mostly dead segments to the end of the
-/// volume, and then deleting those segments.
+/// Reclaims a volume's garbage. A volume stores its chunks in append-only segment files, and
+/// records each deletion as a *tombstone*. Compaction copies the live chunks of mostly dead
+/// segments to the end of the volume, and then deletes those segments.
 ///
 /// Each batch of chunks is written, synced, read back and verified, and then published in the
 /// index. The segment is unlinked once it has no live chunks and the tombstones that are still
@@ -70,8 +71,8 @@ final class Compaction {
     }
   }
 
-  /// Returns the sealed segments that are empty or more than half garbage. An active segment that
-  /// is mostly garbage is sealed first, unless it is still small.
+  /// Returns the sealed (no longer written) segments that are empty or more than half garbage. An
+  /// active segment that is mostly garbage is sealed first, unless it is still small.
   private List<Segment> candidates() {
     volume.lock.lock();
     try {
@@ -119,8 +120,8 @@ final class Compaction {
         long bytes = 0;
         while (left.hasNext() && bytes < BATCH_BYTES && batch.size() < BATCH_RECORDS) {
           VolumeIndex.Entry entry = left.next();
-          // Skip chunks that were deleted since the scan. The saved index may already cover the
-          // tombstone, but it wouldn't cover a copy written now.
+          // Skip chunks that were deleted since the scan. The saved index may already include the
+          // chunk's tombstone, so after a crash a copy written now would bring the chunk back.
           if (entry.at().equals(volume.locate(entry.id()))) {
             batch.add(copy(source, entry));
             bytes += entry.at().layout().extentBytes();

@@ -6,11 +6,13 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// Tracks the local ids of a volume's chunks that are known to be damaged. Thread-safe.
+/// Tracks which of a volume's chunks are known to be damaged, by their number within the volume
+/// (local id). Thread-safe.
 ///
-/// The node has a budget for these ids. Once it is used up, only the first damaged chunk of each
-/// volume is recorded, and further findings are merely counted. Until a scrub has recorded them
-/// all, a chunk of such a volume must be read before it can be reported as intact.
+/// The node has a memory budget for these ids. Once it is used up, only the first damaged chunk of
+/// each volume is recorded, and further findings are merely counted. Until an integrity check
+/// (scrub) has recorded them all, a chunk of such a volume must be read before it can be reported
+/// as intact.
 final class DamagedChunks {
   private final DiskVolume volume;
   private final Set<Long> locals = ConcurrentHashMap.newKeySet();
@@ -43,8 +45,9 @@ final class DamagedChunks {
     volume.statsCache.changed();
   }
 
-  /// Returns the number of findings. It grows with each new finding, which triggers a new census of
-  /// the volume. An unrecorded chunk may be counted more than once.
+  /// Returns how often damage has been found. The number grows with each new finding, which makes
+  /// the leader recheck the chunks that this node holds. An unrecorded chunk may be counted more
+  /// than once.
   long findings() {
     return locals.size() + unnoted.get();
   }
@@ -72,7 +75,7 @@ final class DamagedChunks {
     return Collections.unmodifiableSet(locals);
   }
 
-  /// Returns this volume's share of the budget. Called when the volume is closed.
+  /// Gives this volume's share of the budget back. Called when the volume is closed.
   void release() {
     volume.context.budget().damagedChunks.add(-locals.size());
   }

@@ -2,7 +2,8 @@ package dev.millrace.volumes;
 
 import java.io.IOException;
 
-/// Thrown when a record fails verification or can't be read.
+/// Thrown when a record in a segment file, such as a stored chunk, fails verification or can't be
+/// read.
 final class DamagedRecord extends Exception {
   private static final long serialVersionUID = 1;
 

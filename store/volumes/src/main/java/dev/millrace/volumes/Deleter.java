@@ -7,8 +7,9 @@ import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Deletes chunks in three steps: writes a tombstone, removes the chunk from the index, and frees
-/// its disk blocks. See [DiskVolume]. Thread-safe.
+/// Deletes a volume's chunks in three steps: appends a tombstone (a deletion record) to a segment
+/// file, removes the chunk from the index, and frees its disk blocks. See [DiskVolume].
+/// Thread-safe.
 final class Deleter {
   private static final Logger LOG = LoggerFactory.getLogger(Deleter.class);
 

@@ -20,8 +20,9 @@ import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A disk's top-level folder. Manages its identity file, its fencing token and the folders of its
-/// volumes.
+/// A disk's top-level folder. Manages the folders of its volumes, its identity file, and its
+/// fencing token, which identifies the newest leader so that requests from an earlier leader can be
+/// rejected.
 record DiskFolder(CheckedDisk io, Path path, DiskIdentity identity) {
   private static final Logger LOG = LoggerFactory.getLogger(DiskFolder.class);
   private static final String IDENTITY = "disk";
@@ -107,8 +108,8 @@ record DiskFolder(CheckedDisk io, Path path, DiskIdentity identity) {
     }
   }
 
-  /// Whether the folder is still the one that was opened. Once this check fails, the disk stays
-  /// absent.
+  /// Returns whether the folder is still the one that was opened. If not, the disk is marked as
+  /// absent, and stays so until the node restarts.
   boolean isPresent() {
     try {
       io.check(path);
@@ -218,8 +219,8 @@ record DiskFolder(CheckedDisk io, Path path, DiskIdentity identity) {
     Path folder = volumePath(id);
     try {
       if (io.exists(folder)) {
-        // Delete the segments in order. A tombstone comes after the record that it deletes, and the
-        // record must not outlive it.
+        // Delete the segment files in order. A tombstone comes after the record that it deletes, so
+        // the opposite order could bring deleted chunks back after a crash.
         for (String name : io.list(folder)) {
           io.delete(folder.resolve(name));
         }

@@ -52,7 +52,7 @@ final class DiskLatencyTracker {
     });
   }
 
-  /// How long the oldest unfinished call has run.
+  /// Returns how long the oldest unfinished operation has been running.
   Duration oldest() {
     return Duration.ofNanos(
         running.stream().mapToLong(one -> clock.nanoTime() - one.startNanos).max().orElse(0));

@@ -174,14 +174,15 @@ public final class DiskStore implements ChunkStore {
     return known;
   }
 
-  /// Checks that the disk's folder is still the one that was opened. If not, the disk is absent.
+  /// Checks that the disk's folder is still the one that was opened. If not, the disk is marked as
+  /// absent, and isn't used again until the store is reopened.
   public void checkPresence() {
     var _ = folder.isPresent();
   }
 
   /// Forgets a volume's chunks if its files were deleted while they were open. Such files can still
-  /// be read and written, but no longer count as a copy. If files were replaced instead, the disk
-  /// becomes absent and forgets all its volumes.
+  /// be read and written, but no longer count as a copy. If the files were replaced instead, the
+  /// whole disk is marked as absent and forgets all its volumes.
   ///
   /// @return whether any files had vanished
   public boolean forgetVanished(VolumeId id) {
@@ -254,6 +255,8 @@ public final class DiskStore implements ChunkStore {
     write(batch.volume(), volume -> volume.append(batch.chunks(), epoch, volumeBytes()));
   }
 
+  /// Stores copies of chunks that a repair has fetched, replacing any damaged ones, and verifies
+  /// them by reading them back.
   void restore(List<EncryptedChunk> copies, long epoch) {
     write(
         volumeOf(copies.getFirst().id()),
@@ -264,8 +267,8 @@ public final class DiskStore implements ChunkStore {
               volume.delete(copy.id());
             }
           }
-          // Ignore the size limit. The members of a full volume hold different orphaned chunks, so
-          // a copy of all their chunks may exceed it.
+          // Ignore the size limit. The nodes that hold a full volume each have different
+          // unreferenced chunks, so a copy of all their chunks may exceed it.
           volume.append(copies, epoch, Long.MAX_VALUE);
           copies.forEach(volume.reader()::checkSame);
         });
@@ -277,6 +280,8 @@ public final class DiskStore implements ChunkStore {
     }
   }
 
+  /// Runs a write on a volume.
+  ///
   /// @return false when the volume is not on this disk
   private boolean tryWrite(VolumeId id, Consumer<DiskVolume> action) {
     return call(

@@ -22,9 +22,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// One volume on one disk: its segment files and the index of its chunks. Helper classes in this
-/// package, such as [Compaction], implement some of its operations. They also take its `lock`,
-/// because they need to use the index and the segments atomically.
+/// One volume (a group of chunks) on one disk. Chunks are stored as records in append-only
+/// *segment* files. An index maps each chunk's *local* id, which is its id within the volume, to
+/// its record. The index consists of recent changes in memory and sorted files called *runs*.
+/// Helper classes in this package, such as [Compaction], implement some of the operations. They
+/// also take this class's `lock`, because they need to use the index and the segments atomically.
 ///
 /// A record is first *reserved* (its extent is allocated under the lock), then *written* (without
 /// the lock), then made *durable* by a shared sync, and finally *published* in the index (under the

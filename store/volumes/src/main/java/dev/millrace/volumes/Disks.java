@@ -289,8 +289,8 @@ public final class Disks implements ChunkStore {
     }
   }
 
-  /// Whether a volume has damaged chunks that [#damaged] omits, because the node's budget for
-  /// tracking them is used up.
+  /// Whether a volume has damaged chunks that [#damaged] doesn't list, because the node's memory
+  /// budget for tracking them is used up.
   public boolean hasUnnotedDamage(VolumeId volume) {
     DiskStore disk = holding(volume);
     return disk != null && disk.hasUnnotedDamage(volume);

@@ -6,7 +6,8 @@ import java.util.Iterator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// An iterator over index entries, sorted by local id in unsigned order. Not thread-safe.
+/// An iterator over the entries of a volume's chunk index, sorted by local id (the chunk's id
+/// within the volume) in unsigned order. Not thread-safe.
 @FunctionalInterface
 interface Entries {
   /// Returns the next entry, or null at the end.

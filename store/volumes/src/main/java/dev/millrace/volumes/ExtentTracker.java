@@ -5,8 +5,9 @@ import dev.millrace.wire.volume.RecordLayout;
 import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 
-/// Tracks which parts of a segment file are reserved, written and durable. Not thread-safe; guarded
-/// by the volume's lock.
+/// Tracks which byte ranges (*extents*) of a volume's append-only segment file are reserved,
+/// written and durable. Several writers fill their extents concurrently, and may finish out of
+/// order. Not thread-safe; guarded by the volume's lock.
 ///
 /// ```
 /// | durable          | written           | in flight (some written)     | free

@@ -8,9 +8,9 @@ import dev.millrace.base.MillraceException;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/// Prevents ordinary appends from using a disk's reserved headroom. While there is plenty of space,
-/// the file system is queried only occasionally. When space is short, it is queried for every
-/// claim, so freed space is noticed at once.
+/// Prevents ordinary appends from using a disk's *headroom*, the free space that Millrace keeps in
+/// reserve. While there is plenty of space, the file system is queried only occasionally. When
+/// space is short, it is queried for every write, so freed space is noticed at once.
 final class FreeSpace {
   private static final long PLENTY_BYTES = 256 * ByteUnits.MIB;
   private static final long MAX_AGE_NANOS = 100_000_000;

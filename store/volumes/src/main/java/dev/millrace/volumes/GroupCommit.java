@@ -76,7 +76,7 @@ final class GroupCommit {
     }
   }
 
-  /// The last write that the next sync covers, or 0 when no sync is needed.
+  /// Returns the ticket of the last write that the next sync covers, or 0 if no sync is needed.
   private long nextTarget() {
     lock.lock();
     try {

@@ -13,8 +13,10 @@ import java.util.Map;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
-/// Converts a version 1 index ([IndexCodec]) into a run, block by block, so that a disk written by
-/// release 0.2 can be opened without scanning all its segments.
+/// Converts a volume's chunk index from the old version 1 format ([IndexCodec]) to the current one:
+/// a sorted file of entries (a *run*) and a manifest that lists it. This lets a disk written by
+/// release 0.2 be opened without scanning all its data files (segments). The old index is read
+/// block by block.
 final class IndexConversion {
   private static final int BLOCK_BYTES = 1024 * IndexEntry.BYTES;
 

@@ -22,7 +22,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Loads and writes a volume's saved index: the manifest file `index` and the runs that it lists.
+/// Loads and writes a volume's saved chunk index. It consists of sorted files of entries, called
+/// *runs*, and the manifest file `index`, which lists the runs and the state of the volume's data
+/// files (*segments*).
+///
 /// The saved index is only a cache. It is ignored if it is missing or damaged, has an unknown
 /// version, or describes different segments. If it is older than the segments, it is brought up to
 /// date by scanning the records beyond the segment lengths that it recorded.
@@ -194,8 +197,9 @@ final class IndexFile {
     }
   }
 
-  /// Returns the value by which a manifest identifies this record as the last one that it covers,
-  /// or null if the record is a mark.
+  /// Returns the position and fingerprint by which a manifest identifies this record as the last
+  /// one that it covers. Returns null for a mark, which is a record that has no chunk and doesn't
+  /// affect the index.
   static IndexManifest.@Nullable LastRecord lastRecord(Segment segment, RecordHeader header) {
     long offset = header.place().offset();
     return switch (header) {

@@ -10,13 +10,14 @@ import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Applies the records found by a segment scan to the index, following the rules in [DiskVolume].
-/// An external merge sort groups the records of each chunk, so only a bounded number of them are in
-/// memory.
+/// Updates a volume's chunk index from the records found by scanning its data files (segments),
+/// following the rules in [DiskVolume]. An external merge sort groups the records of each chunk, so
+/// only a bounded number of them are in memory. The rest are spilled to temporary sorted files,
+/// called *runs*.
 ///
 /// During the sort, a tombstone is represented as a deletion entry with its target's sequence
 /// number and position. If runs can't be written to the disk, the entries stay in memory for as
-/// long as the budget allows.
+/// long as the memory budget allows.
 final class IndexReplay implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(IndexReplay.class);
   private static final int MAX_RUNS = 64;
@@ -61,7 +62,7 @@ final class IndexReplay implements AutoCloseable {
         add(new IndexEntry(it.id().local(), it.upToSequence(), target, 0, 0));
       }
       case RecordHeader.Mark _ -> {
-        // A mark doesn't affect the index.
+        // A mark is a record without a chunk, so it doesn't affect the index.
       }
     }
   }
@@ -158,7 +159,8 @@ final class IndexReplay implements AutoCloseable {
   }
 
   /// Decides a chunk's location: the newest record that no tombstone deletes. If a crash left one
-  /// of its other records without a tombstone, that record's segment is marked as unsettled.
+  /// of its other records without a tombstone, that record's segment is marked as unsettled, so
+  /// that the tombstone is written later.
   @GuardedBy("volume.lock")
   private void decide(long local, List<Location> records, List<TombstoneTarget> targets) {
     Location saved = volume.index.get(local);

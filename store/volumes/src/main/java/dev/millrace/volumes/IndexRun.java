@@ -10,8 +10,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// An immutable file of sorted index entries (see [IndexPage]). The file is read page by page,
-/// never memory-mapped. Every read verifies its pages, and throws an [IOException] if one is
+/// One immutable file of a volume's chunk index. Its entries are sorted by local id (the chunk's id
+/// within the volume), and stored in checksummed pages (see [IndexPage]). The file is read page by
+/// page, never memory-mapped. Every read verifies its pages, and throws an [IOException] if one is
 /// damaged. Thread-safe.
 final class IndexRun {
   static final String SUFFIX = ".run";

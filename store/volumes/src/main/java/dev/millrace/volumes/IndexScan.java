@@ -12,9 +12,9 @@ import java.util.PriorityQueue;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Reads a volume's index in pages, ordered by chunk id or by position on disk. The caller must
-/// hold none of the volume's locks except `maintenance`. An unreadable run is reported through
-/// [DiskVolume#indexDamaged].
+/// Reads a volume's chunk index in pages, ordered by chunk id or by *place*: the chunk's data file
+/// (segment) and its offset there. The caller must hold none of the volume's locks except
+/// `maintenance`. An unreadable index file is reported through [DiskVolume#indexDamaged].
 final class IndexScan {
   private static final Comparator<IndexEntry> BY_PLACE =
       Comparator.comparingLong(IndexEntry::place);
@@ -106,7 +106,8 @@ final class IndexScan {
     return new ByPlace(IndexEntry.place(number, 0), IndexEntry.place(number + 1, 0));
   }
 
-  /// Scans up to the volume's current end, so chunks that are appended later are not included.
+  /// Returns a scan of all chunks up to the volume's current end, so chunks that are appended later
+  /// are not included.
   ByPlace all() {
     volume.lock.lock();
     try {

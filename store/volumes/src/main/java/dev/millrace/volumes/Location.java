@@ -4,7 +4,12 @@ import dev.millrace.wire.volume.IndexEntry;
 import dev.millrace.wire.volume.RecordLayout;
 import org.jspecify.annotations.Nullable;
 
-/// The position and shape of a chunk's record within a volume.
+/// Where a chunk's record is stored within a volume.
+///
+/// @param sequence orders the records of the same chunk
+/// @param segment the number of the data file
+/// @param offset the record's position in that file
+/// @param layout the sizes of the record's parts
 record Location(long sequence, long segment, long offset, RecordLayout layout) {
   /// Returns the entry's location, or null if the entry is null or a deletion.
   static @Nullable Location of(@Nullable IndexEntry entry) {

@@ -22,8 +22,8 @@ final class OpenFiles {
   private static final int MIN_FILES = 16;
   private static final int MAX_FILES = 1024;
 
-  /// The divisor applied to the process's file handle limit. A file that is being written uses
-  /// three handles, and most handles must be left for sockets and the catalog.
+  /// The cache size is the process's file handle limit divided by this. A file that is being
+  /// written uses three handles, and most handles must be left for sockets and the catalog.
   private static final int HANDLES_FOR_A_FILE = 16;
 
   private static final String LIMIT_LINE = "Max open files";

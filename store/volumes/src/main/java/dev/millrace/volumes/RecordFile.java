@@ -12,7 +12,10 @@ import dev.millrace.wire.volume.RecordLayout;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/// Writes records to segment files, and reads chunk records back while verifying their checksums.
+/// Writes records to a volume's data files (segments), and reads chunk records back while verifying
+/// their checksums. A chunk's record has a header, a *recovery blob* that identifies the chunk's
+/// file if the catalog is lost, a table of checksums, and then the chunk's data in fixed-size
+/// *frames*.
 final class RecordFile {
   private static final byte[] ZEROS = new byte[RecordLayout.LARGE_ALIGNMENT_BYTES];
 

@@ -24,6 +24,8 @@ final class Scrub {
   private byte[] scratch = new byte[0];
   private long chunks;
   private long bytes;
+
+  /// The number of repaired chunks that are listed in `damaged`.
   private long repaired;
   private long damagedCount;
   private long repairedCount;
@@ -85,7 +87,7 @@ final class Scrub {
 
   private void found(Segment segment, VolumeIndex.Entry entry, DamagedRecord e) {
     if (!entry.at().equals(volume.locate(entry.id()))) {
-      return; // deleted or replaced meanwhile
+      return; // The chunk was deleted or replaced in the meantime.
     }
     Damage damage = volume.damaged(entry.id(), segment, e);
     damagedCount++;

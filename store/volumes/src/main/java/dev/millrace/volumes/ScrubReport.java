@@ -2,7 +2,7 @@ package dev.millrace.volumes;
 
 import java.util.List;
 
-/// The result of a scrub.
+/// The result of a scrub, which verifies all chunks of a volume.
 ///
 /// @param bytes the number of bytes read
 /// @param damaged the first damaged chunks that were found, whether or not they were repaired

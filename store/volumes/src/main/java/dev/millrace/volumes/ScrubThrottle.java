@@ -5,7 +5,7 @@ import dev.millrace.base.Clock;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
-/// Limits the bytes per second of a scrub.
+/// Limits the bytes per second that a scrub (an integrity check of stored chunks) reads.
 public interface ScrubThrottle {
   /// Lets a scrub read as fast as the disk can.
   ScrubThrottle UNBOUNDED = bytes -> true;

@@ -12,9 +12,11 @@ import java.util.Map;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
-/// One segment file of a volume, with its extent ledger, group commit and space accounting. Mutable
-/// fields are guarded by the volume's lock. An idle segment uses little memory, because a node may
-/// have hundreds of thousands.
+/// One of the append-only files in which a volume stores its records: chunks, tombstones (which
+/// record deletions) and marks (which record that everything before them is durable). This class
+/// tracks how much of the file is live or garbage, and lets concurrent writers share one sync.
+/// Mutable fields are guarded by the volume's lock. An idle segment uses little memory, because a
+/// node may have hundreds of thousands.
 final class Segment {
   static final String SUFFIX = ".seg";
 
@@ -24,15 +26,16 @@ final class Segment {
   final long nonce;
   final CachedFile file;
 
-  /// Guarded by the volume's lock.
+  /// Tracks which ranges of the file are reserved, written and durable. Guarded by the volume's
+  /// lock.
   final ExtentTracker extentTracker;
 
-  /// The number of chunks that have reserved space here but aren't published yet. Guarded by the
+  /// The number of chunks that have reserved space here but aren't in the index yet. Guarded by the
   /// volume's lock.
   int arriving;
 
-  /// Whether the segment may hold dead records that have no tombstone. Guarded by the volume's
-  /// lock.
+  /// Whether the segment may hold dead records that have no tombstone, which happens when
+  /// compaction has copied chunks out of it. Guarded by the volume's lock.
   boolean unsettled;
 
   private final DiskVolume volume;
@@ -104,8 +107,8 @@ final class Segment {
 
   // The methods below require the volume's lock.
 
-  /// Discards the group commit to save memory. May be called only if no write is in progress and no
-  /// sync has failed.
+  /// Discards the [GroupCommit] object to save memory. May be called only if no write is in
+  /// progress and no sync has failed.
   void rest() {
     commit = null;
   }

@@ -137,7 +137,7 @@ final class SegmentRecovery {
     }
   }
 
-  /// Applies the repairs that [#examine] planned, and resumes the segment.
+  /// Applies the repairs that [#examine] planned, and prepares the segment for new records.
   void repair() throws IOException {
     boolean changed = false;
     for (SegmentScan.Gap wipe : wipes) {

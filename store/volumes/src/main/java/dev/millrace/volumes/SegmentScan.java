@@ -36,7 +36,7 @@ final class SegmentScan {
     }
   }
 
-  /// Bytes that are not a record.
+  /// A range of bytes that is neither a valid record nor zeros.
   record Gap(long from, long to, String what) {}
 
   private final Segment segment;

@@ -14,8 +14,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A volume's segment files, of which at most one is active and receives new records. All methods
-/// require the volume's lock.
+/// A volume's segments, the append-only files that hold its chunk records and tombstones (deletion
+/// records). At most one segment is active and receives new records. All methods require the
+/// volume's lock.
 final class SegmentSet {
   private static final Logger LOG = LoggerFactory.getLogger(SegmentSet.class);
 
@@ -191,8 +192,8 @@ final class SegmentSet {
     return bytes;
   }
 
-  /// Appends a mark to each segment that needs one, so that a scan without an index can tell that
-  /// its records were durable. The marks are not synced.
+  /// Appends a mark record to each segment that needs one. A mark tells a scan without an index
+  /// that the records before it were durable. The marks are not synced.
   ///
   /// @return whether any mark was written
   boolean mark() {

@@ -13,10 +13,10 @@ import org.slf4j.LoggerFactory;
 final class StoreBudget {
   private static final Logger LOG = LoggerFactory.getLogger(StoreBudget.class);
 
-  /// The estimated heap use of an open volume, excluding its segments. The next constant is the
-  /// estimate for one segment.
+  /// The estimated heap use of an open volume, excluding its segment files.
   static final int VOLUME_HEAP_BYTES = 1400;
 
+  /// The estimated heap use of one segment file.
   static final int SEGMENT_HEAP_BYTES = 160;
 
   private static final int CHANGES = 16_384;
@@ -72,7 +72,9 @@ final class StoreBudget {
     return 2 * ByteUnits.KIB * changes;
   }
 
-  /// @throws MillraceException DISK_FULL if the heap budget doesn't allow another volume
+  /// Checks that the heap budget allows another volume.
+  ///
+  /// @throws MillraceException DISK_FULL if it doesn't
   void checkRoomForVolume(Path disk) {
     if (volumeHeapBytes.isFull()) {
       throw new MillraceException(

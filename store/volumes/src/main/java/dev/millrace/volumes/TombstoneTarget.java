@@ -1,7 +1,10 @@
 package dev.millrace.volumes;
 
-/// Identifies the record or records that a tombstone deletes.
+/// Identifies the chunk record or records that a tombstone deletes. A tombstone is the record that
+/// a volume appends to a segment file to delete earlier ones.
 ///
+/// @param local the chunk's number within its volume
+/// @param upToSequence the sequence number of the newest record to delete
 /// @param segment the segment that contains the dead record
 /// @param offset the offset of the single record to delete, or 0 to delete all of the chunk's
 ///   records up to `upToSequence`

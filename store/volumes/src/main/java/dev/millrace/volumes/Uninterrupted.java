@@ -36,7 +36,7 @@ final class Uninterrupted {
   private void attempt() {
     try {
       action.run();
-    } catch (Throwable e) { // thrown again by run
+    } catch (Throwable e) { // `run` rethrows it on the caller's thread
       failure = e;
     }
   }

@@ -19,8 +19,8 @@ import java.util.concurrent.locks.ReentrantLock;
 /// the budget, the next writer saves the index of the heaviest volume. Other writers continue, and
 /// block only once the total reaches twice the share.
 final class UnsavedChanges {
-  /// A record weighs one unit for each this many bytes. Large records weigh more because a scan
-  /// needs a separate read for each.
+  /// A record's weight is its size divided by this, rounded up. Large records weigh more because a
+  /// scan needs a separate read for each.
   private static final long BYTES_OF_A_WEIGHT = 64 * ByteUnits.KIB;
 
   private final StoreBudget budget;

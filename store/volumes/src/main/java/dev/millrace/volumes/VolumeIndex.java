@@ -9,10 +9,11 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Maps a volume's chunks to their locations, and tracks pending appends and the live bytes in each
-/// segment. It is a log-structured merge tree (O'Neil et al., 1996): recent changes are in memory,
-/// and everything else is in a few [IndexRun]s, which [Checkpoint] writes and merges. See decision
-/// 79.
+/// Maps a volume's chunks to their locations in its segment files, and tracks pending appends and
+/// the live bytes in each segment. A chunk is identified by `local`, its number within the volume.
+/// The index is a log-structured merge tree (O'Neil et al., 1996): recent changes are in memory,
+/// and everything else is in a few sorted files ([IndexRun]s), which [Checkpoint] writes and
+/// merges. See decision 79.
 ///
 /// All methods require the volume's lock. **[#get], [#move] and [#remove] release the lock while
 /// they read from the disk**, so call them before checking any other condition that must hold

@@ -58,6 +58,8 @@ final class VolumeOpener {
     return damage;
   }
 
+  /// Finds the segment files, loads or rebuilds the index, and repairs unfinished writes.
+  ///
   /// @return whether the index should be saved at once
   @GuardedBy("volume.lock")
   private boolean build(boolean withIndex) throws IOException {
@@ -107,7 +109,7 @@ final class VolumeOpener {
     for (String name : names) {
       Path path = volume.folder.resolve(name);
       if (name.endsWith(Segment.SUFFIX + Segment.NEW_SUFFIX)) {
-        remove(path); // never completed, so it holds no records
+        remove(path); // The file was never completed, so it holds no records.
       }
       if (!SEGMENT_NAME.matcher(name).matches()) {
         continue;

@@ -129,7 +129,7 @@ final class VolumeReader {
     for (Location at = first; ; at = find(chunk)) {
       Segment segment = volume.segmentOf(at);
       if (segment == null) {
-        continue; // a compaction has just moved it
+        continue; // A compaction has just moved the chunk and deleted its segment.
       }
       try {
         return reading.from(segment, at);

@@ -65,8 +65,8 @@ final class VolumeSet {
 
   private record Opened(DiskVolume volume, List<Damage> damage, boolean clean) {}
 
-  /// Opens a volume. If it can't be read, a closed placeholder is kept, as after a failed
-  /// [#rebuild].
+  /// Opens a volume. If it can't be read, a closed placeholder is kept, so that no new volume is
+  /// created over its files.
   private Opened openOrKeepUnreadable(VolumeId id) {
     try {
       return open(id, true);
@@ -142,7 +142,8 @@ final class VolumeSet {
     }
     try {
       T result = action.apply(volume);
-      // A rebuild ends a scrub early.
+      // If a rebuild closed the volume in the meantime, the result may be incomplete, as with a
+      // scrub that ended early. The action is then repeated below.
       if (!volume.discarded() || !volume.needsRebuild()) {
         return Optional.of(result);
       }
@@ -244,8 +245,9 @@ final class VolumeSet {
     }
   }
 
-  /// Checks whether the disk, the volume's folder or one of its open segments has been replaced.
-  /// Other segments are checked when they are opened.
+  /// Checks whether the disk, the volume's folder or one of its open segment files has been
+  /// replaced, and marks the disk as absent if so. Other segment files are checked when they are
+  /// opened.
   ///
   /// @return whether the disk is absent
   boolean isReplaced(VolumeId id) {
@@ -273,7 +275,7 @@ final class VolumeSet {
       return true; // The rebuild will find out which files remain.
     }
     if (!volume.maintenance.tryLock()) {
-      return true; // A compaction deletes files on purpose.
+      return true; // A compaction may be running, which deletes files on purpose.
     }
     try {
       List<Segment> segments = volume.statsCache.read().segments();

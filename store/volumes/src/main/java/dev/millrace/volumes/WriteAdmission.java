@@ -10,8 +10,9 @@ import java.nio.file.Path;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// Decides which writes a volume accepts: the volume must be open, and the write must carry its
-/// current epoch. The epoch is stored in a file in the volume's folder. Thread-safe.
+/// Decides which writes a volume on this disk accepts: the volume must be open, and the write must
+/// carry its current *epoch*. The leader raises the epoch to shut out writers that have outdated
+/// information. The epoch is stored in a file in the volume's folder. Thread-safe.
 final class WriteAdmission {
   private static final String NAME = "epoch";
 

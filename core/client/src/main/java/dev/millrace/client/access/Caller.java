@@ -30,7 +30,8 @@ public record Caller(
     Optional<KeyLimit> limit,
     Optional<String> policy,
     boolean confidential) {
-  /// The caller that owns the home or holds its administrator token. No account can have this name.
+  /// The caller that has direct access to the node's data directory (the home), or presents the
+  /// administrator token that is stored there. No account can have this name.
   public static final Caller HOME =
       new Caller("home", "(home)", Role.ADMINISTRATOR, true, List.of(), "");
 
@@ -89,7 +90,7 @@ public record Caller(
     return new Caller("", "(anonymous)", Role.USER, false, List.of(), address);
   }
 
-  /// Returns a copy with another address.
+  /// Returns a copy with another client address.
   public Caller from(String other) {
     return new Caller(
         id, name, role, mayRunCommands, grants, other, credential, limit, policy, confidential);

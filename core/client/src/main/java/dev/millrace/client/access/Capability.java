@@ -4,15 +4,17 @@ import java.util.EnumSet;
 import java.util.Locale;
 import java.util.Set;
 
-/// An action that a user may perform unless an administrator withholds it.
+/// A kind of action that a user may perform unless an administrator has turned it off for the
+/// account. It is needed in addition to the permissions on the files themselves.
 public enum Capability {
   /// Creating buckets.
   BUCKETS,
-  /// Setting policies, ACLs and locks, and configuring or removing a bucket.
+  /// Acting as a bucket's owner: setting policies, ACLs and locks, and configuring or removing the
+  /// bucket.
   OWNING,
   /// Making files public through a policy or an ACL.
   PUBLIC,
-  /// Destroying versions through any frontend, including by a rule.
+  /// Permanently deleting versions through any frontend, including by a rule.
   DESTROY;
 
   /// Returns the capabilities that apply only to S3. Accounts that are created in the console or by

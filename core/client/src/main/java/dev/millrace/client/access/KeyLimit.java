@@ -56,7 +56,7 @@ public record KeyLimit(Optional<BucketName> bucket, String prefix, Set<Right> ri
     return rights.contains(right) && reaches(name) && key.startsWith(prefix);
   }
 
-  /// The part of a grant that is within the limit.
+  /// Returns the intersection of a grant with this limit, or empty if nothing of the grant remains.
   public Optional<Grant> cut(Grant grant) {
     var name = new BucketName(grant.bucket());
     String inner = prefix.startsWith(grant.prefix()) ? prefix : grant.prefix();

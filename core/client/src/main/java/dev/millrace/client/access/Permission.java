@@ -6,7 +6,7 @@ import dev.millrace.base.MillraceException;
 /// Who may call an operation at all. Permissions on individual files are checked separately.
 public enum Permission {
   ANYONE,
-  /// Any account, or the home's administrator token.
+  /// Any account, or the administrator token from the node's data directory.
   SIGNED_IN,
   ADMINISTRATOR;
 

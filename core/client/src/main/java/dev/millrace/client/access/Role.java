@@ -4,7 +4,8 @@ import java.util.Locale;
 
 /// The role of an account.
 public enum Role {
-  /// An administrator may do everything that the home's token may.
+  /// An administrator has full access, the same as the administrator token from the node's data
+  /// directory.
   ADMINISTRATOR,
   /// A user may do what the account's grants allow.
   USER;

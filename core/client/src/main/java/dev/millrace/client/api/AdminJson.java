@@ -15,7 +15,8 @@ import dev.millrace.model.ScrubSummary;
 import java.util.List;
 import java.util.Map;
 
-/// Converts nodes, disks, reports and errors to and from JSON.
+/// Converts node and disk information, the results of maintenance tasks, and errors to and from the
+/// JSON of the HTTP API.
 public final class AdminJson {
   private AdminJson() {}
 

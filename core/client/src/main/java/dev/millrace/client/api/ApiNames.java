@@ -23,9 +23,9 @@ public final class ApiNames {
   /// INCOMPLETE_BODY.
   public static final String EXPECTED_BYTES = "x-millrace-expected-bytes";
 
-  /// The header that identifies the [SharedFile] from which the node reads an upload. In a
-  /// download, its value is [#NAMED_LATER]. It works only over the node's local socket. The
-  /// response consists of [TransferLine]s.
+  /// The header with which a client on the node's own machine passes a local file by path
+  /// ([SharedFile]) instead of sending its bytes. In a download, its value is [#NAMED_LATER]. It
+  /// works only over the node's local socket. The response consists of [TransferLine]s.
   public static final String SHARED_FILE = "x-millrace-file";
 
   /// Indicates that the caller will say later whether to use a [SharedFile] for a download. The
@@ -40,17 +40,18 @@ public final class ApiNames {
   /// that the caller has chosen.
   public static final String VERSION = "x-millrace-version";
 
-  /// A long poll takes at most this long; a client that wants more asks again.
+  /// The maximum duration of a long poll. A client that wants to wait longer repeats the request.
   public static final long POLL_MILLIS = 20_000;
 
   /// The header that is `true` in an upload that must fail rather than be stored with fewer copies.
   public static final String REQUIRE_FULL = "x-millrace-require-full";
 
-  /// The header with which a download asks for a read plan if the range has at least this many
-  /// bytes. A plan has the content type [#JSON], which object content never has.
+  /// The header with which a download asks for a read plan instead of the content, if the range has
+  /// at least the given number of bytes. A plan lets the client read the chunks directly from
+  /// storage nodes. It has the content type [#JSON], which object content never has.
   public static final String PLAN_FROM_BYTES = "x-millrace-plan-from-bytes";
 
-  /// The header that marks a download of an exact version as a part, for
+  /// The header that marks a request as one part of a larger download of an exact version, for
   /// [dev.millrace.client.Files#openPart]. Its value is ignored.
   public static final String PART = "x-millrace-part";
 

@@ -29,7 +29,7 @@ public final class ClientJson {
         Bytes.copyOf(json.parsed("publicKey", HexFormat.of()::parseHex)));
   }
 
-  /// The key file of docs/design/protocol.md.
+  /// Encodes a newly issued key in the key file format that docs/design/protocol.md describes.
   public static JsonObject of(IssuedKey key) {
     return new JsonObject()
         .with("id", key.id().toString())

@@ -27,7 +27,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/// The state of a cluster, and its tokens, as JSON.
+/// Converts a cluster's status, its redundancy report (the ledger) and its join tokens to and from
+/// the JSON of the HTTP API.
 public final class ClusterJson {
   private ClusterJson() {}
 

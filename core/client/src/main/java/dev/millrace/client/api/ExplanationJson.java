@@ -3,7 +3,8 @@ package dev.millrace.client.api;
 import dev.millrace.client.Explanation;
 import dev.millrace.model.JobId;
 
-/// Converts an `Explanation` of a job's result to and from JSON.
+/// Converts an `Explanation`, which lists the job and inputs that a result came from, to and from
+/// JSON.
 public final class ExplanationJson {
   private ExplanationJson() {}
 

@@ -8,7 +8,8 @@ import java.time.Instant;
 import java.util.Locale;
 import java.util.Set;
 
-/// The file attributes of a version as JSON.
+/// Converts a version's file attributes (kind, modification time, mode and sparseness) to and from
+/// JSON.
 public final class FileJson {
   private static final Set<String> FIELDS = Set.of("kind", "modified", "mode", "sparse");
 

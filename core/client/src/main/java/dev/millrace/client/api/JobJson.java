@@ -31,7 +31,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/// Jobs as JSON.
+/// Converts job requests, jobs and their progress to and from the JSON of the HTTP API.
 public final class JobJson {
   /// Marks a request whose program uses features that release 0.1 lacks. That release would ignore
   /// unknown fields inside the program, but it rejects this top-level field and prints its name.
@@ -71,8 +71,8 @@ public final class JobJson {
 
   public static JsonObject of(JobRequest request) {
     JsonObject json = owned(request.owner());
-    // A command without --split must still run on release 0.1, which splits it by lines and shows
-    // that in its progress.
+    // Automatic splitting alone doesn't need a newer release. A command without --split must still
+    // run on release 0.1, which splits its input by lines and shows that in the job's progress.
     if (request.program().withoutAutoCut().extended()) {
       json.with(NEWER, true);
     }
@@ -94,7 +94,8 @@ public final class JobJson {
     if (request.orphans().prune()) {
       json.with("prune", true);
     }
-    // Release 0.2 ignores unknown options, and can run the job without this one.
+    // `localFolders` goes among the options, because release 0.2 ignores unknown options and can
+    // run the job without it.
     JsonObject options = ProgramJson.of(request.options());
     if (!request.orphans().localFolders().isEmpty()) {
       options.withObjects("localFolders", request.orphans().localFolders(), JobJson::of);
@@ -109,7 +110,8 @@ public final class JobJson {
         .withObjects("prefixes", request.prefixes(), JobJson::of);
   }
 
-  /// Encodes a request without inputs or output, which is the form that a rule's definition stores.
+  /// Encodes a request without inputs or output. A rule (an automation) stores its job in this
+  /// form.
   public static String withoutFiles(Program program, JobOptions options) {
     var request =
         new JobRequest(
@@ -124,7 +126,7 @@ public final class JobJson {
     return new String(of(request).bytes(), UTF_8);
   }
 
-  /// Reads a request that may have `rows` in place of inputs.
+  /// Reads a request that may have `rows`, a table of parameters, in place of inputs.
   ///
   /// @param files the caller's files
   public static JobRequest request(JsonObject json, Files files) {

@@ -46,9 +46,9 @@ public final class JsonObject {
     this.fields = fields;
   }
 
-  /// Reads one object and nothing after it.
+  /// Parses JSON that consists of exactly one object.
   ///
-  /// @throws MillraceException INVALID_ARGUMENT, naming line and column
+  /// @throws MillraceException INVALID_ARGUMENT, with the line and column of the error
   public static JsonObject parse(byte[] json) {
     return parse(json, Long.MAX_VALUE);
   }
@@ -186,8 +186,8 @@ public final class JsonObject {
     return put(name, values.stream().map(Integer::longValue).toList());
   }
 
-  /// Adds a list of objects. There may be 100,000, so each is created only as it is written, and
-  /// not kept.
+  /// Adds a list of objects. The list may have 100,000 elements, so each is converted to JSON only
+  /// as it is written, and isn't kept.
   public <T> JsonObject withObjects(
       String name, List<T> values, Function<? super T, JsonObject> write) {
     List<T> kept = List.copyOf(values);
@@ -264,7 +264,8 @@ public final class JsonObject {
     return has(name) ? Optional.of(number(name)) : Optional.empty();
   }
 
-  /// Reads a text and parses it. A failure names the field.
+  /// Reads a string field and parses its value. If parsing fails, the error message includes the
+  /// field's name.
   public <T> T parsed(String name, Function<String, T> parse) {
     String value = text(name);
     try {
@@ -298,7 +299,7 @@ public final class JsonObject {
     return object(name).asTextMap();
   }
 
-  /// This object's fields, all of which are texts.
+  /// Returns this object's fields as a map. All values must be strings.
   public Map<String, String> asTextMap() {
     Map<String, String> map = new LinkedHashMap<>();
     for (String name : fields.keySet()) {

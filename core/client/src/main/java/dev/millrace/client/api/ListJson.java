@@ -14,7 +14,7 @@ import dev.millrace.model.VersionId;
 import java.util.Locale;
 import java.util.Optional;
 
-/// Buckets and listings as JSON.
+/// Converts buckets and pages of bucket listings to and from the JSON of the HTTP API.
 public final class ListJson {
 
   private ListJson() {}

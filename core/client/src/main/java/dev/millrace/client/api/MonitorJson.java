@@ -3,7 +3,8 @@ package dev.millrace.client.api;
 import dev.millrace.model.cluster.MonitorStatus;
 import dev.millrace.model.cluster.ProcessTable;
 
-/// Monitors as JSON.
+/// Converts the status of monitors to and from JSON. A monitor is a supervisor process that
+/// restarts the nodes on one machine.
 public final class MonitorJson {
   private MonitorJson() {}
 

@@ -14,12 +14,17 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/// The header fields that describe the version in a download.
+/// Converts a file version's properties to and from the HTTP response headers of a download.
 public final class ObjectHeaders {
   private static final String SEQUENCE = "x-millrace-sequence";
   private static final String CREATED = "x-millrace-created-millis";
   private static final String SIZE = "x-millrace-size-bytes";
+
+  /// The header with the id of the job that wrote the version.
   private static final String PRODUCER = "x-millrace-producer";
+
+  /// The header that is present if the version was stored with fewer copies or shards than its
+  /// bucket requires.
   private static final String SHORTFALL = "x-millrace-shortfall";
 
   private ObjectHeaders() {}

@@ -5,8 +5,9 @@ import dev.millrace.plugin.Option.Use;
 import dev.millrace.plugin.Option.Value;
 import java.util.Locale;
 
-/// Converts instruction options to and from JSON. The fields `least`, `most` and `choices` are
-/// present only if the option's `type` needs them.
+/// Converts the options of instructions (built-in or plug-in programs, such as `grep`) to and from
+/// JSON. The fields `least`, `most` and `choices` are present only if the option's `type` needs
+/// them.
 final class OptionJson {
   private enum Type {
     FLAG,

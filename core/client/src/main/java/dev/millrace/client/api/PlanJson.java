@@ -19,7 +19,10 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/// Read plans and write plans as JSON. Bytes are written in base64url.
+/// Converts read plans, write plans and share link plans to and from JSON. A plan lets a client
+/// transfer a file's chunks directly to or from the storage nodes, bypassing the gateway. It has
+/// the decryption key and a *pass* (a temporary permission) for each node. Byte strings are written
+/// in base64url.
 public final class PlanJson {
   private PlanJson() {}
 

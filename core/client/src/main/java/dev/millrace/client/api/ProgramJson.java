@@ -28,7 +28,8 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
-/// Programs, their limits and their failures as JSON.
+/// Converts the programs that jobs run to and from JSON, along with job options, task limits and
+/// task failures.
 final class ProgramJson {
   private ProgramJson() {}
 
@@ -162,8 +163,9 @@ final class ProgramJson {
     return new Program.Instruction(json.text("instruction"), json.texts("arguments"));
   }
 
-  /// Clients of release 0.1 can't list a job with an unknown unit, so newer units are sent in the
-  /// `format` field, with the closest old one in `unit`.
+  /// Encodes how a job's input is cut into pieces for its tasks. Clients of release 0.1 can't list
+  /// a job with an unknown unit, so newer units are sent in the `format` field, with the closest
+  /// old one in `unit`.
   private static JsonObject of(Cut cut) {
     Cut.Unit unit =
         switch (cut.unit()) {

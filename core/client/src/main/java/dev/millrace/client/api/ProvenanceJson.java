@@ -7,7 +7,8 @@ import dev.millrace.model.Sha256;
 import dev.millrace.model.VolunteerWork;
 import java.util.List;
 
-/// Converts a job's provenance to and from JSON.
+/// Converts a job's provenance to and from JSON. The provenance records how the result was
+/// produced: by which program, on which nodes, and whether it was reused from an earlier job.
 final class ProvenanceJson {
   private ProvenanceJson() {}
 

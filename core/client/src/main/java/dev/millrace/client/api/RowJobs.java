@@ -26,7 +26,7 @@ import java.util.Optional;
 public final class RowJobs {
   private RowJobs() {}
 
-  /// The request with the rows as its inputs.
+  /// Returns a copy of `request` that has one input for each row.
   ///
   /// @param request the request for a command, without inputs
   /// @param files the files of the account that submits the job

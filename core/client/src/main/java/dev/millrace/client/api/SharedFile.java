@@ -48,7 +48,7 @@ public record SharedFile(Path path, long device, long inode) {
     return attribute instanceof Number number ? number.longValue() : -1;
   }
 
-  /// Reads what [#field] wrote. Fails with INVALID_ARGUMENT when it is something else.
+  /// Parses a header value written by [#field]. Fails with INVALID_ARGUMENT if it is malformed.
   public static SharedFile parse(String field) {
     byte[] bytes;
     try {
@@ -66,6 +66,7 @@ public record SharedFile(Path path, long device, long inode) {
     return new SharedFile(path, json.number("device"), json.number("inode"));
   }
 
+  /// Encodes this file as an HTTP header value.
   public String field() {
     JsonObject json =
         new JsonObject().with("path", path.toString()).with("device", device).with("inode", inode);

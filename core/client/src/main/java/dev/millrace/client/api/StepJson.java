@@ -8,7 +8,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/// Steps and their results as JSON.
+/// Converts workflow steps and their results to and from JSON. A step is one command of a workflow,
+/// run as a job. Its *binds* make stored files available at paths in its sandbox.
 final class StepJson {
   private static final Set<String> FIELDS =
       Set.of(

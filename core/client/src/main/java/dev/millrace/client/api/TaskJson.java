@@ -17,14 +17,17 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/// Running tasks and their logs as JSON.
+/// Converts a job's running tasks and their logs to and from JSON.
 public final class TaskJson {
-  /// The maximum number of offsets that fit in a URL. Tasks beyond this limit resend their output.
+  /// The maximum number of log offsets that fit in a URL. For tasks beyond this limit, the server
+  /// resends log output that the client already has.
   private static final int MAX_OFFSETS = 200;
 
   private TaskJson() {}
 
-  /// Formats the query parameter `after`, such as `1.7:120,1.8:64`.
+  /// Formats the query parameter `after`, which says how many log bytes of each task attempt the
+  /// client already has. For example, `1.7:120,1.8:64` means 120 bytes of attempt 1.7 and 64 bytes
+  /// of attempt 1.8.
   public static Optional<String> after(LogRequest logs) {
     return logs.offsets().entrySet().stream()
         .filter(one -> one.getValue() > 0)

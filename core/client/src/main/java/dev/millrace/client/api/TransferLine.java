@@ -4,8 +4,8 @@ import dev.millrace.base.MillraceException;
 import dev.millrace.model.ObjectInfo;
 import java.util.Arrays;
 
-/// One JSON line of the response in which a node reports its progress on a [SharedFile]. The last
-/// line gives the outcome of the transfer.
+/// One JSON line of the response in which a node reports its progress while it directly reads or
+/// writes a client's local file (a [SharedFile]). The last line gives the outcome of the transfer.
 public sealed interface TransferLine {
   /// The progress of the transfer.
   ///

@@ -14,7 +14,8 @@ import dev.millrace.model.VersionInfo;
 import java.util.Map;
 import java.util.Optional;
 
-/// Versions as JSON.
+/// Converts file versions, delete markers and references to them to and from JSON. A version's
+/// `shortfall` is present if it was stored with fewer copies or shards than its bucket requires.
 public final class VersionJson {
   private VersionJson() {}
 

@@ -11,7 +11,8 @@ import dev.millrace.model.task.ResourceUsage;
 import dev.millrace.model.task.TaskAttempt;
 import java.util.Optional;
 
-/// Converts task attempts, per-node job statistics and balancer status to and from JSON.
+/// Converts task attempts, per-node job statistics and the status of the balancers (job schedulers)
+/// to and from JSON.
 public final class WorkJson {
   private WorkJson() {}
 

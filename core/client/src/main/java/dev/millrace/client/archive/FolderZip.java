@@ -48,10 +48,10 @@ public final class FolderZip implements AutoCloseable {
 
   private static final int BUFFER_BYTES = 64 << 10;
 
-  /// A file or a folder, and its name in an archive.
+  /// A file or a folder to archive, and its name in the archive.
   ///
-  /// @param name for a folder, empty or with a `/` at its end
-  /// @param version of a file; absent for the current one
+  /// @param name the name in the archive. A folder's name is empty or ends with `/`
+  /// @param version the version of a file, or empty for the current one
   public record Part(String name, KeyScope scope, Optional<VersionId> version) {}
 
   private record Member(

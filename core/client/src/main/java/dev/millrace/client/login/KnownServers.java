@@ -10,8 +10,9 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 
-/// The `known-servers` file of a home, which lists the server certificates that the user has
-/// accepted. Each line has a server address and a fingerprint. The file is kept after logout.
+/// The `known-servers` file in the user's Millrace data directory, which lists the server
+/// certificates that the user has accepted. Each line has a server address and a fingerprint. The
+/// file is kept after logout.
 public final class KnownServers {
   private final Path file;
 
@@ -40,7 +41,8 @@ public final class KnownServers {
     LoginFiles.write(file, entries);
   }
 
-  /// How to connect to a server.
+  /// Returns the TLS settings for connecting to `server`, which take the accepted certificate into
+  /// account.
   public TlsChoice tls(URI server) {
     return "http".equals(server.getScheme())
         ? TlsChoice.PLAIN

@@ -17,8 +17,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/// A saved session on a remote server, to which all commands that use this home are sent. It is
-/// stored in the home's `login` file.
+/// A saved session on a remote server. It is stored in the `login` file of a home (a Millrace data
+/// directory), and all commands that use that home are sent to the server.
 ///
 /// @param server the address, as normalised by [#server(String)]
 public record Login(URI server, String user, BearerToken token) {

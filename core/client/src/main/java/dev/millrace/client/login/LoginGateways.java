@@ -26,16 +26,16 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/// The gateways that a login may use: the server that the user named, and the other gateways of its
-/// cluster. Thread-safe.
+/// The gateways that a saved login may use: the *named server*, which the user gave to `millrace
+/// login`, and the other gateways of its cluster. Thread-safe.
 ///
 /// A gateway that is already trusted lists the others with the fingerprints of their certificates,
-/// and the token is sent only to a server that presents one of these. The cluster's certificate
-/// authority would not do, because it also certifies workers and storage nodes.
+/// and the token is sent only to a server that presents one of these. Trusting the cluster's
+/// certificate authority wouldn't be safe, because it also certifies workers and storage nodes.
 ///
-/// The list is kept in the home's file `login-gateways`. Besides a line for each gateway, it has
-/// the hash of the login's token, the time of the last update, the gateway to try first, and the
-/// certificate of the user's server if that has left the cluster.
+/// The list is kept in the file `login-gateways` in the user's data directory. Besides a line for
+/// each gateway, it has the hash of the login's token, the time of the last update, the gateway to
+/// try first, and the named server's certificate if that server has left the cluster.
 final class LoginGateways implements GatewaySource {
   static final String FILE = "login-gateways";
 
@@ -105,6 +105,9 @@ final class LoginGateways implements GatewaySource {
         : TlsChoice.of(ServerTrust.context(shown -> verify(address, shown)), Optional.empty());
   }
 
+  /// Accepts any certificate in the gateway list. The named server may also present the certificate
+  /// that the user accepted or, if there is none, a publicly trusted one, unless that certificate
+  /// has left the cluster.
   private synchronized void verify(URI address, ServerTrust.PresentedChain shown) {
     Fingerprint fingerprint = shown.fingerprint();
     if (listed().containsValue(fingerprint.text())) {
@@ -125,8 +128,8 @@ final class LoginGateways implements GatewaySource {
       try {
         update(list);
       } catch (MillraceException _) {
-        // The call itself succeeded. The server may be of an earlier release, or the home
-        // read-only.
+        // Ignore the failure, because the user's own call succeeded. The server may run an earlier
+        // release, or the data directory may be read-only.
       }
     }
   }
@@ -147,7 +150,8 @@ final class LoginGateways implements GatewaySource {
   }
 
   private void update(Supplier<List<VerifiedGateway>> list) {
-    // A token that is being tried, or has been logged out, must not replace the saved login's list.
+    // Only the saved login may update the list. This token may instead be one that is still being
+    // tested, or one that has been logged out.
     if (Login.find(home)
         .filter(saved -> saved.token().reveal().equals(login.token().reveal()))
         .isEmpty()) {
@@ -176,9 +180,9 @@ final class LoginGateways implements GatewaySource {
     LoginFiles.write(home.resolve(FILE), entries);
   }
 
-  /// Stops trusting the certificate that the user accepted once it has left the cluster, and
-  /// accepts that of a new gateway at the same address. A proxy's certificate was never listed, so
-  /// it stays.
+  /// Stops trusting the certificate that the user accepted once it disappears from the gateway
+  /// list. If a new gateway is listed at the same address, its certificate is accepted instead. A
+  /// proxy's certificate was never in the list, so it remains trusted.
   @GuardedBy("this")
   private void followNamedServer(Map<URI, String> current) {
     String accepted = known.find(login.server()).map(Fingerprint::text).orElse("");

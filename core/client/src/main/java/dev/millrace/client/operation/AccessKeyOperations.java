@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Optional;
 
 /// Operations on the access keys with which S3 clients sign requests. A key has its account's
-/// permissions, narrowed by the key's limit and policy.
+/// permissions, optionally narrowed by a `KeyLimit` and by an AWS-style policy.
 public final class AccessKeyOperations {
   /// An access key, without its secret.
   public record AccessKey(
@@ -32,7 +32,7 @@ public final class AccessKeyOperations {
           Optional.empty());
     }
 
-    /// The limit, for people.
+    /// Describes for users how the key's permissions are restricted.
     public String limitText() {
       return limit
           .map(it -> it.text() + (policy.isPresent() ? " and a policy" : ""))
@@ -51,8 +51,10 @@ public final class AccessKeyOperations {
     }
   }
 
-  /// A request for a key. `user` is as in [OfUser].
+  /// A request to create an access key.
   ///
+  /// @param user the account, or absent for the caller's own. Only administrators may select
+  ///   another account
   /// @param policy an AWS-style policy without principals. The key may do only what the policy
   ///   allows
   public record CreateKey(
@@ -74,9 +76,9 @@ public final class AccessKeyOperations {
     }
   }
 
-  /// A new key.
+  /// A new access key.
   ///
-  /// @param secretKey it is not shown again
+  /// @param secretKey the key's secret, which can't be retrieved again
   /// @param endpoint the URL of this gateway's S3 endpoint
   public record IssuedAccessKey(String accessKey, String secretKey, String endpoint, String user) {}
 

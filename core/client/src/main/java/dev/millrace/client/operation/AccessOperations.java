@@ -25,13 +25,13 @@ public final class AccessOperations {
     LINK,
     GROUP,
     RIGHT,
-    /// The role of an administrator.
+    /// The account has the administrator role.
     ROLE,
     CLIENT_KEY,
     VOLUNTEERS,
     BACKUP;
 
-    /// The name in lower case.
+    /// Returns the name in lower case, with spaces instead of underscores.
     public String word() {
       return name().toLowerCase(Locale.ROOT).replace('_', ' ');
     }
@@ -39,9 +39,10 @@ public final class AccessOperations {
 
   /// One way in which someone can access files.
   ///
-  /// @param id the id to pass to [#END]. It is absent if the access must be revoked through the
-  ///   commands for accounts, clients, volunteers or backups
+  /// @param id the id to pass to [#END] to revoke this access. It is absent if the access must be
+  ///   revoked through the commands for accounts, clients, volunteers or backups
   /// @param who an account name, or a description in parentheses
+  /// @param by the mechanism that grants the access
   /// @param place `BUCKET/KEY` or `BUCKET/PREFIX/`; empty for all buckets
   /// @param suspended why the entry currently grants no access, although it may again later
   /// @param policy the name of the account or group policy that grants the access
@@ -69,8 +70,9 @@ public final class AccessOperations {
       rights = Collections.unmodifiableSet(new TreeSet<>(rights));
     }
 
-    /// Whether this entry still matters after the given accounts have lost permissions, because it
-    /// gives one of them access, or is a policy or an ACL that one of them may have set.
+    /// Whether this entry should still be reviewed after `accounts` have lost their permissions.
+    /// That is so if the entry is active, and either gives one of those accounts access, or is a
+    /// policy or an ACL, which one of them may have set.
     public boolean remainsAfter(List<String> accounts) {
       return suspended.isEmpty()
           && (accounts.contains(who)
@@ -97,9 +99,11 @@ public final class AccessOperations {
   /// that place.
   public record EndAccess(String place, String id) {}
 
-  /// The capabilities that are withheld from accounts.
+  /// The capabilities, such as creating buckets or granting public access, that are denied to
+  /// accounts.
   ///
-  /// @param fromUser those that are additionally withheld from the account in the request
+  /// @param fromAll the capabilities that are denied to all accounts
+  /// @param fromUser the capabilities that are additionally denied to the account in the request
   public record Withheld(Set<Capability> fromAll, Set<Capability> fromUser) {}
 
   /// Changes the capabilities that are withheld from an account, or from all accounts if `user` is
@@ -108,6 +112,8 @@ public final class AccessOperations {
 
   /// The result of revoking all credentials after a theft.
   ///
+  /// @param masterKeyNumber the number of the new master key
+  /// @param rewrapped the number of keys that were re-encrypted with the new master key
   /// @param ended the number of revoked records, by kind
   public record EndedCredentials(int masterKeyNumber, long rewrapped, Map<String, Long> ended) {}
 

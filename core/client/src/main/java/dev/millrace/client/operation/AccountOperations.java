@@ -22,7 +22,8 @@ public final class AccountOperations {
   ///
   /// @param mayRunCommands whether it may run shell commands in jobs. Administrators always may
   /// @param grants the account's own grants, excluding those of its groups
-  /// @param external absent for a local account
+  /// @param external the account's identity in LDAP or at an OpenID provider, or absent for a local
+  ///   account
   /// @param policies the names of its own policies
   public record User(
       String id,
@@ -70,13 +71,13 @@ public final class AccountOperations {
           List.of());
     }
 
-    /// Whether its sessions, tokens, keys and links work.
+    /// Whether the account's sessions, tokens, keys and links currently work.
     public boolean active() {
       return enabled && external.filter(ExternalIdentity::suspended).isEmpty();
     }
   }
 
-  /// The person in a directory or at an OpenID provider to whom an account belongs.
+  /// The identity of an account's owner in an LDAP directory or at an OpenID provider.
   ///
   /// @param issuer the provider's URL, or `ldap`
   /// @param suspended whether the person has left, or has not signed in at the provider for too
@@ -138,7 +139,7 @@ public final class AccountOperations {
 
   /// A new session or token.
   ///
-  /// @param token its secret, 64 hexadecimal digits. It is not shown again
+  /// @param token the secret, as 64 hexadecimal digits. It can't be retrieved again
   public record Issued(String token, Credential credential) {}
 
   /// Whether the first administrator still needs to be created.
@@ -147,6 +148,7 @@ public final class AccountOperations {
   /// The secret in the one-time setup link, or absent if an administrator already exists.
   public record SetupCode(Optional<String> code) {}
 
+  /// A request to create the first administrator, using the code from the one-time setup link.
   public record FirstRun(String code, String name, String password, Optional<String> label) {}
 
   /// A request to sign in.

@@ -4,7 +4,8 @@ import dev.millrace.client.access.Permission;
 import java.util.List;
 import java.util.Optional;
 
-/// The destinations of alerts. [EventOperations#TEST_ALERTS] tests them.
+/// Operations that show and change where alerts are sent. [EventOperations#TEST_ALERTS] sends a
+/// test alert.
 public final class AlertOperations {
   /// Where alerts are sent. A webhook's URL is a secret, and is never returned.
   ///
@@ -15,8 +16,9 @@ public final class AlertOperations {
   public record AlertSettings(
       Optional<String> webhookServer, String format, Optional<String> email, boolean saved) {}
 
-  /// A change of the destinations. An absent field keeps its value, and an empty webhook or email
-  /// address removes that destination. The text form leaves out the secret.
+  /// A change to the alert destinations. An absent field keeps its value, and an empty webhook or
+  /// email address removes that destination. `toString` omits the fields, because the webhook URL
+  /// is a secret.
   public record ChangeAlertSettings(
       Optional<String> webhook, Optional<String> format, Optional<String> email) {
     @Override

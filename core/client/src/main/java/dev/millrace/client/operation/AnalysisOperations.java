@@ -12,8 +12,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// Operations for analyses of patient-monitor data and their templates. Templates are passed as
-/// JSON text.
+/// Operations for analyses of patient-monitor data. A *recording* is the file or group of files
+/// that one analysis reads. A *template* describes how to read and analyse a recording, and is
+/// passed as JSON text.
 public final class AnalysisOperations {
   /// One file of a recording. By default, the analysis sees it under the last part of its key.
   ///
@@ -53,9 +54,9 @@ public final class AnalysisOperations {
   /// @param template an index into [FoundRecordings#templates]
   public record FoundRecording(String name, List<Input> inputs, int template) {}
 
-  /// The recordings, by name.
+  /// The recordings that a search found, ordered by name.
   ///
-  /// @param leftOut the paths of the other files, each with the reason
+  /// @param leftOut the paths of the files that belong to no recording, each with the reason
   public record FoundRecordings(
       List<FoundRecording> recordings, List<String> templates, Map<String, String> leftOut) {}
 

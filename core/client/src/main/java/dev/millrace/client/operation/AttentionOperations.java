@@ -10,13 +10,15 @@ import dev.millrace.model.ObjectKey;
 import java.util.List;
 import java.util.Optional;
 
-/// Operations on the list of items that need the user's attention, which opens the console's home
+/// Operations on the list of items that need the user's attention, such as failed jobs and
+/// patient-monitor recordings that need review. The list is shown at the top of the console's home
 /// page. It is not an alarm system.
 public final class AttentionOperations {
-  /// One call marks at most this many items.
+  /// The maximum number of items that one call can mark as seen.
   public static final int MOST_MARKED = 500;
 
-  /// What an item is about. The list has this order.
+  /// What an item is about. Items are listed in this order. `NEEDS_LOOK` is a recording that needs
+  /// review, and `NOT_JUDGED` is one that couldn't be assessed.
   public enum Topic {
     NEEDS_LOOK,
     QUESTION,
@@ -79,10 +81,10 @@ public final class AttentionOperations {
   /// @param undo whether to remove the marks instead
   public record Marks(List<String> ids, boolean undo) {}
 
-  /// Names the job of an analysis.
+  /// Identifies an analysis by its job.
   public record OfJob(JobId job) {}
 
-  /// The person who has marked a recording for everyone.
+  /// Who marked a recording as seen for everyone, and when.
   public record Seen(String user, long timeMillis) {}
 
   /// The analysis that a job produced.

@@ -10,7 +10,8 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/// The audit log, and the export of records.
+/// Operations that read, verify and prune the audit log, and that export the store's records (such
+/// as accounts) by kind.
 public final class AuditOperations {
   /// One action in the audit log.
   ///
@@ -20,7 +21,8 @@ public final class AuditOperations {
   /// @param sources the files that a job or a copy read
   /// @param target where a job or a copy wrote
   /// @param job the job that was started, or that produced the file that was read
-  /// @param via when searching for a file, how an entry about another name relates to that file
+  /// @param via set in the results of a search for a file, if this entry is about a different path.
+  ///   It says how that path relates to the file, for example as an earlier name or a copy
   public record AuditEntry(
       long timeMillis,
       String user,
@@ -164,7 +166,8 @@ public final class AuditOperations {
 
   private AuditOperations() {}
 
-  /// The entries of all pages. The first page is read at once, and the others when they are needed.
+  /// Returns the entries of all pages. The first page is read immediately, and the others when they
+  /// are needed.
   public static Stream<AuditEntry> entries(ReadAudit request, Function<ReadAudit, AuditPage> read) {
     return Stream.iterate(
             Optional.of(read.apply(request)),

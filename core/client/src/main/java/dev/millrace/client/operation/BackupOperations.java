@@ -17,9 +17,10 @@ public final class BackupOperations {
   /// @param variables settings for an S3 server, named as for the AWS tools, such as
   ///   `AWS_ACCESS_KEY_ID`
   /// @param recoveryKey needed for a target that already has backups of this store
-  /// @param disk the name of a disk that is rotated with others at this path
-  /// @param keepFiles adopts a target even though it records that some of this store's files were
-  ///   erased
+  /// @param disk a name for the disk that is now mounted at this path, if several disks take turns
+  ///   there
+  /// @param keepFiles whether to add an existing target even though it records that some files
+  ///   still in this store were erased
   public record AddTarget(
       String target,
       Map<String, String> variables,
@@ -142,8 +143,8 @@ public final class BackupOperations {
   ///   it
   /// @param keep the retention rule for a prune, or absent to use the schedule's
   /// @param dryRun makes a prune only report what it would remove
-  /// @param forget makes a prune drop only the snapshot with this id, which is damaged or belongs
-  ///   to another store, or only the [#MISSING] snapshots
+  /// @param forget makes a prune ignore the retention rule and drop only specific snapshots. It is
+  ///   either the id of a snapshot that is damaged or belongs to another store, or [#MISSING]
   /// @param files the files that a `GET` restores
   /// @param force makes `forget` treat unreadable parts as lost
   public record StartBackupTask(
@@ -283,7 +284,8 @@ public final class BackupOperations {
   /// @param failures one for each snapshot that can't be read
   public record SnapshotList(List<SnapshotSummary> snapshots, List<String> failures) {}
 
-  /// The recovery key and the variables of a target, encrypted under a master key, in base 64.
+  /// A target's recovery key and S3 settings (`variables`), encrypted under a master key and
+  /// encoded in Base64.
   public record SealedTarget(
       String target, int masterKeyNumber, String wrappedKey, String variables) {}
 

@@ -46,7 +46,7 @@ public record ChangePlan(List<Item> items) {
       this.heading = heading;
     }
 
-    /// The title of a list, which is true both before and after the change.
+    /// Returns the heading for a list of the affected files, links or people.
     public String heading() {
       return heading;
     }
@@ -83,7 +83,8 @@ public record ChangePlan(List<Item> items) {
     return items.stream().filter(it -> it.consequence != Consequence.ADDED).toList();
   }
 
-  /// Counts any number of files, and keeps the first names. Thread-safe.
+  /// Builds a plan. It counts any number of files, but keeps only the first few names for each
+  /// consequence. Thread-safe.
   public static final class Builder {
     /// The maximum total size of the names in one item, because a plan must fit in a backup task's
     /// record.

@@ -7,9 +7,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// Operations that return the key statistics of many analyses, as found in `cohort.csv`.
+/// Operations that return the key statistics of many analyses of patient-monitor recordings, so
+/// that a cohort can be compared. The statistics are those in the exported `cohort.csv`. A *sign*
+/// is a vital sign, such as heart rate.
 public final class CohortOperations {
-  /// One call takes at most this many results.
+  /// The maximum number of analysis results that one call can summarise.
   public static final int MOST_RESULTS = 1000;
 
   /// The results to summarise. The audit log gets one entry per bucket.
@@ -26,6 +28,8 @@ public final class CohortOperations {
   ///
   /// @param file the name of the recording's main file
   /// @param failure why the recording could not be analysed
+  /// @param rowsIn the number of rows that were read
+  /// @param kept the number of those rows that the analysis kept
   /// @param persons at least one entry, which has no name if the recording doesn't identify anyone
   public record RecordingSummary(
       String file,
@@ -71,12 +75,12 @@ public final class CohortOperations {
   /// @param headline the outcome in words: the worst finding, why no assessment was possible, or
   ///   what was checked
   /// @param findings worst first. Mild findings alone don't require review
-  /// @param obstacles why the data can't rule out further findings
+  /// @param obstacles problems with the data that could hide further findings
   /// @param checked the vital signs that have limits and enough values
   /// @param worstEpisode a description of the worst episode, if any vital sign has one
   /// @param notChecked the channels that have values but were not assessed
-  /// @param sparkline for the vital sign with the worst finding, or otherwise the first one with
-  ///   limits
+  /// @param sparkline a small chart of the vital sign with the worst finding, or otherwise of the
+  ///   first one with limits
   public record Assessment(
       Outcome outcome,
       String headline,
@@ -113,7 +117,8 @@ public final class CohortOperations {
           .filter(worst -> worst != Severity.MILD);
     }
 
-    /// The three outcomes, the most urgent one first.
+    /// The outcomes, most urgent first: the recording needs review, couldn't be assessed, or shows
+    /// nothing unusual.
     public enum Outcome {
       NEEDS_LOOK,
       NOT_JUDGED,
@@ -135,14 +140,18 @@ public final class CohortOperations {
   /// @param seconds its position on the charts' time axis, if it has one
   public record Finding(Severity severity, String sign, String text, Optional<Double> seconds) {}
 
-  /// How far and how long something was beyond its limit, in rising order.
+  /// The severity of a finding, based on how far and how long a value was beyond its limit. Listed
+  /// from least to most severe.
   public enum Severity {
     MILD,
     MODERATE,
     SEVERE
   }
 
-  /// The figures of a vital sign, of the `ECG` or of `NEWS2`, by their names in `cohort.csv`.
+  /// The statistics of one vital sign, of the `ECG`, or of `NEWS2` (the National Early Warning
+  /// Score).
+  ///
+  /// @param figures the values, keyed by their names in `cohort.csv`
   public record SignSummary(String name, String unit, Map<String, Double> figures) {}
 
   public static final Operation<OfResults, RecordingSummaries> SUMMARISE_ANALYSES =

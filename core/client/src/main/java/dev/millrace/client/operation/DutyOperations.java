@@ -13,15 +13,16 @@ public final class DutyOperations {
     OK,
     /// The duty has not run yet.
     PENDING,
-    /// No node runs on the home, and the duty's last run has not failed.
+    /// The node isn't running, and the duty's last run didn't fail.
     STOPPED,
     /// The duty waits until a restored store is resumed.
     PAUSED,
-    /// The duty's last run has failed, which is not a problem yet.
+    /// The duty's last run failed, but it hasn't been failing for long enough to count as a
+    /// problem.
     RETRYING,
     /// The duty keeps failing or is overdue, and the store is not healthy.
     FAILING,
-    /// The duty's node could not be asked.
+    /// The duty's node is unreachable.
     UNKNOWN
   }
 

@@ -30,11 +30,13 @@ public final class EraseOperations {
   /// A request to erase files. Fails with NO_SUCH_KEY if nothing is found, unless `upTo` is
   /// POSSIBLE.
   ///
-  /// @param upTo the last group to destroy
+  /// @param target the file or folder to erase
+  /// @param upTo the last group to destroy. For example, MIXED destroys OWN and MIXED items
   /// @param except files and folders that are neither destroyed nor traced further
-  /// @param storedUntilMillis the cutoff that a dry run returned. Anything stored under the name
-  ///   after it is kept
-  /// @param ticket the ticket from the previous [Answer]
+  /// @param storedUntilMillis the cutoff that a dry run returned. Anything stored at `target` after
+  ///   this time is kept
+  /// @param ticket the ticket from the previous [Answer], to keep waiting for an erasure that has
+  ///   already started
   public record Erase(
       KeyScope target,
       Group upTo,
@@ -98,7 +100,8 @@ public final class EraseOperations {
       List<Item> apart,
       List<Remain> remains,
       boolean complete) {
-    /// Returns the items that stay, but that an erasure up to this group would destroy.
+    /// Returns the items of `group` that are kept, and that would be destroyed if that group were
+    /// requested.
     public List<Item> apart(Group group) {
       return apart.stream().filter(it -> it.group == group && !it.kind.equals(Item.INPUT)).toList();
     }
@@ -122,9 +125,10 @@ public final class EraseOperations {
           Answer.class,
           "Erases files along with their copies, results, analyses and links, or previews the erasure");
 
-  /// The table from which the caller has taken the rows of a job.
+  /// Identifies the table that supplied the rows of a job that runs a command once per row.
   ///
-  /// @param stored absent for a local file, which is known by its size and its MD5
+  /// @param stored the stored table, or absent for a local file, which is identified by its size
+  ///   and MD5
   public record RowTable(JobId job, Optional<ObjectRef> stored, long sizeBytes, String md5) {}
 
   public static final Operation<RowTable, None> NOTE_ROWS =

@@ -7,9 +7,10 @@ import java.util.Optional;
 
 /// Operations that manage the webhooks to which buckets send events, and that test alert delivery.
 public final class EventOperations {
-  /// A webhook. Its text form leaves out the secrets.
+  /// A request to add or change a webhook. `toString` omits the secrets.
   ///
-  /// @param token for the header `Authorization`. One word is sent as a bearer token
+  /// @param token the value of the `Authorization` header. A value of a single word is sent as a
+  ///   bearer token
   public record SetEventTarget(String name, String url, Optional<String> token) {
     @Override
     public String toString() {

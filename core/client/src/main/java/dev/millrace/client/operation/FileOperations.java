@@ -14,7 +14,7 @@ public final class FileOperations {
 
   /// A machine that stores all or part of a file.
   ///
-  /// @param on false if the cluster has lost contact with it
+  /// @param on whether the machine is online. False if the cluster has lost contact with it
   public record Holder(String machine, boolean on) {}
 
   /// The copies of a file's current version, according to the catalog. The disks are not read.
@@ -29,7 +29,7 @@ public final class FileOperations {
   /// @param popularity absent unless the file was recently downloaded through a link
   public record Copies(
       int copies, int wanted, List<Holder> holders, int needed, Optional<Popularity> popularity) {
-    /// Describes the copies of a file that was not downloaded by a link lately.
+    /// Describes the copies of a file that hasn't recently been downloaded through a share link.
     public Copies(int copies, int wanted, List<Holder> holders, int needed) {
       this(copies, wanted, holders, needed, Optional.empty());
     }

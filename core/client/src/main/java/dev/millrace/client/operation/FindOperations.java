@@ -7,7 +7,8 @@ import dev.millrace.model.search.FileKind;
 import java.util.List;
 import java.util.Optional;
 
-/// The search for files and folders by name. See decision 205.
+/// The operation that searches for files and folders by name. A search runs in *steps*, like pages:
+/// each call searches part of the store, and returns a cursor for the next call. See decision 205.
 public final class FindOperations {
   /// A request for one step of a search.
   ///
@@ -17,8 +18,7 @@ public final class FindOperations {
   /// @param sinceMillis the earliest time of a file's current version. If this or `beforeMillis` is
   ///   given, matches without a time are omitted
   /// @param after [Found#next] of the previous step
-  /// @param limit the step ends at the key that brings it to this many matches. 0 means the
-  ///   maximum, 1,000
+  /// @param limit the step stops once it has at least this many matches. 0 means the maximum, 1,000
   /// @param deleted true to search the trash instead of the current files. The time of a match is
   ///   then the time of its deletion, and it has no size
   public record Find(
@@ -70,7 +70,7 @@ public final class FindOperations {
       Optional<Long> sizeBytes,
       Optional<Long> createdMillis,
       Optional<String> share) {
-    /// Describes what is at `BUCKET/PATH`.
+    /// Creates a match for `place`, which has the form `BUCKET/PATH`.
     public static Match at(String place, Optional<Long> sizeBytes, Optional<Long> createdMillis) {
       String[] parts = place.split("/", 2);
       return new Match(
@@ -88,9 +88,10 @@ public final class FindOperations {
     }
   }
 
-  /// The matches of one step, by bucket and key. A step that is not the last may have none.
+  /// The matches of one step, ordered by bucket and key. A step may have no matches even though
+  /// more steps follow.
   ///
-  /// @param next absent when the search has looked everywhere
+  /// @param next the cursor for the next step, or absent when the search is complete
   public record Found(List<Match> matches, Optional<String> next) {}
 
   public static final Operation<Find, Found> FIND =

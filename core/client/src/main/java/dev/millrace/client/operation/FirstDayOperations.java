@@ -6,7 +6,8 @@ import dev.millrace.client.operation.Operation.None;
 import java.util.List;
 import java.util.Optional;
 
-/// Operations behind the setup checklist for a new administrator. None of them returns a key.
+/// Operations behind the setup checklist for a new administrator, which asks them to back up the
+/// master key. None of the operations returns the key itself.
 public final class FirstDayOperations {
   /// The state of the setup steps that no other operation reports.
   ///

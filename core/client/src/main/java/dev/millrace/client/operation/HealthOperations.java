@@ -38,7 +38,7 @@ public final class HealthOperations {
 
   /// The time of the newest good backup, if there is one.
   ///
-  /// @param separateMillis the time of the newest one that is known not to share a disk with the
+  /// @param separateMillis the time of the newest backup that is known not to share a disk with the
   ///   store
   /// @param onStoreDisk whether there are good backups, and all of them share a disk with the store
   public record LastBackup(

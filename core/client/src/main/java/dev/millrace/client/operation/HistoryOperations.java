@@ -14,21 +14,25 @@ import java.util.Map;
 import java.util.Optional;
 
 /// Operations that report the parts of a file's history that a listing doesn't show, such as moves
-/// and destroyed versions. They omit names that the caller may not read.
+/// and permanently deleted versions. Restoring files to an earlier point in time needs this
+/// information. The responses omit names that the caller may not read.
 public final class HistoryOperations {
   /// The maximum number of keys or versions in one request.
   public static final int BATCH = 100;
 
-  /// Versions or delete markers, each with its id.
+  /// A request about specific versions or delete markers. Each reference must include a version id.
   public record OfVersions(List<ObjectRef> versions) {}
 
   /// The account that created each version or delete marker, keyed by version id. Versions that the
   /// audit log doesn't record are omitted.
   public record Authors(Map<String, String> byVersion) {}
 
-  /// Asks for the keys from or to which a file has moved with its history after a time.
+  /// Asks which keys under `prefix` have had a file, together with its versions, moved in or out
+  /// since `sinceMillis`.
   ///
-  /// @param after the last key of the page before
+  /// @param arrivals true for the keys that files were moved to, and false for the keys that they
+  ///   were moved from
+  /// @param after the last key of the previous page
   public record OfMoves(
       BucketName bucket,
       String prefix,
@@ -39,16 +43,19 @@ public final class HistoryOperations {
   /// A page of keys, in order. An empty page marks the end.
   public record MovedKeys(List<ObjectKey> keys) {}
 
-  /// Asks what has happened to keys after a time.
+  /// Asks what has happened to these keys since `sinceMillis`.
   public record OfPast(BucketName bucket, List<ObjectKey> keys, long sinceMillis) {}
 
-  /// A key's former history, which has since been moved to another name.
+  /// Describes a file that was moved away from a key, together with its versions, after the
+  /// requested time.
   ///
   /// @param to the new `BUCKET/KEY`, or a description if the caller may not read that location
   /// @param existed whether the key had a current file at the requested time
-  /// @param version that file, unless it no longer exists or the caller may not read it
-  /// @param restored whether the key has that content again
-  /// @param later the entries that were added to the history after the requested time
+  /// @param version the version that was current then, unless it no longer exists or the caller may
+  ///   not read it
+  /// @param restored whether the key has that version's content again
+  /// @param later the versions and delete markers that were added to the file's history after the
+  ///   requested time
   public record Departure(
       String to,
       boolean existed,
@@ -56,15 +63,16 @@ public final class HistoryOperations {
       boolean restored,
       List<VersionId> later) {}
 
-  /// What has happened to one key since the requested time. The maps are keyed by the ids of its
-  /// versions and delete markers.
+  /// What has happened to one key since the requested time. The maps are keyed by the ids of the
+  /// key's entries, which are its versions and delete markers.
   ///
   /// @param formerNames the previous names of entries that were moved here, formatted like
   ///   [Departure#to]
-  /// @param gaps the gap directly before each entry. A gap that starts at 0 is only suspected. The
-  ///   key [HistoryGap#UNRECORDED] means that the history started before gaps were recorded
-  /// @param renamedFrom the source of a plain move to this name, if the source's version no longer
-  ///   exists
+  /// @param gaps the gap directly before each entry, that is, a period whose versions have been
+  ///   permanently deleted. A gap that starts at time 0 is only suspected. The map key
+  ///   [HistoryGap#UNRECORDED] means that the history started before gaps were recorded
+  /// @param renamedFrom the old name, if the file was moved here without its history and the source
+  ///   version no longer exists
   /// @param misdated whether the first entry after the requested time is dated in the future
   public record Past(
       Map<String, String> formerNames,
@@ -76,7 +84,7 @@ public final class HistoryOperations {
         new Past(Map.of(), Optional.empty(), Map.of(), Optional.empty(), false);
   }
 
-  /// The keys to which something has happened.
+  /// The response to `OfPast`. Keys to which nothing has happened are omitted.
   public record Pasts(Map<String, Past> byKey) {}
 
   /// A change that a restore will make.
@@ -86,7 +94,8 @@ public final class HistoryOperations {
 
   public record Writes(BucketName bucket, List<Write> writes) {}
 
-  /// One entry for a [ChangePlan].
+  /// One predicted consequence of a change, such as a file becoming locked, for display in a
+  /// [ChangePlan].
   public record Foreseen(ChangePlan.Consequence consequence, String name) {}
 
   public record Forecast(List<Foreseen> entries) {}

@@ -14,7 +14,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/// The operations that `import s3` needs in addition to ordinary puts.
+/// The operations that `millrace import s3`, which copies buckets from another S3 server (the
+/// source), needs in addition to ordinary puts.
 public final class ImportOperations {
   /// A bucket that an import writes to.
   ///
@@ -32,7 +33,8 @@ public final class ImportOperations {
   /// @param after the last version of the page before
   public record HistoryRequest(BucketName bucket, ObjectKey key, Optional<VersionId> after) {}
 
-  /// A version or delete marker, as an import compares it.
+  /// A version or delete marker in Millrace, with the fields that an import compares with the
+  /// source.
   ///
   /// @param lost whether its bytes can't be read
   public record HistoryEntry(
@@ -45,13 +47,13 @@ public final class ImportOperations {
       Map<String, String> tags,
       ObjectLock lock) {}
 
-  /// Versions, newest first. A key or bucket that does not exist has none.
+  /// A page of a key's versions, newest first. It is empty if the key or the bucket does not exist.
   public record HistoryPage(List<HistoryEntry> entries, boolean last) {}
 
-  /// A delete marker of the source.
+  /// A request to add a delete marker that exists at the source, keeping its original id and date.
   public record ImportedMarker(BucketName bucket, ObjectKey key, VersionId id, ImportOrder order) {}
 
-  /// A version that becomes the newest one in place of `current`.
+  /// A request to make the version `id` the key's newest version, in place of `current`.
   public record Promotion(BucketName bucket, ObjectKey key, VersionId id, VersionId current) {}
 
   /// The tags and the lock that a version has at the source.

@@ -198,14 +198,14 @@ public final class LinkOperations {
           Optional.empty());
     }
 
-    /// The files and folders to which it leads.
+    /// Returns the files and folders that the link gives access to.
     public List<KeyScope> places() {
       return items.isEmpty()
           ? List.of(new KeyScope(bucket, path))
           : items.stream().map(it -> new KeyScope(it.bucket(), it.path())).toList();
     }
 
-    /// Names its places for a person, as in `lab/a.txt and 2 more`.
+    /// Describes the link's files and folders for display, as in `lab/a.txt and 2 more`.
     public String describe() {
       return places().getFirst() + (items.size() > 1 ? " and " + (items.size() - 1) + " more" : "");
     }
@@ -214,7 +214,8 @@ public final class LinkOperations {
   /// One file or folder of a multi-item link. `path` and `version` are as in [Link].
   public record Item(BucketName bucket, String path, Optional<VersionId> version) {}
 
-  /// A request for one link to up to 2,000 files and folders. The terms are as in [CreateLink].
+  /// A request for one link to up to 2,000 files and folders. `lifeMillis`, `limit` and `password`
+  /// are as in [CreateLink].
   ///
   /// @param keepFolders whether items with the same name are told apart by their folders, whose
   ///   names visitors then see. By default they are numbered

@@ -10,14 +10,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// The steps of `import minio-users`: policies, groups, users, and then service accounts. Each step
-/// is atomic, and replaces what an earlier import has stored. Names and policies are those of
-/// MinIO.
+/// The operations with which `millrace import minio-users` imports policies, groups, users and then
+/// service accounts from MinIO, and a few that support MinIO's `mc admin` commands. Each import
+/// operation is atomic, and replaces what an earlier import has stored. The requests use MinIO's
+/// names and policy syntax.
 public final class MinioUserOperations {
   /// A group with the text of each of its policies, by name.
   public record MinioGroup(String name, Map<String, String> policies) {}
 
-  /// A user, whose name is also the id of its key.
+  /// A MinIO user. As in MinIO, the user's name is also the id of their access key.
   public record MinioUser(
       String name,
       String secretKey,
@@ -62,7 +63,8 @@ public final class MinioUserOperations {
   /// created.
   public record MinioNames(Map<String, String> users, Map<String, String> groups) {}
 
-  /// A user as `mc admin user add` makes it: its name is also the id of its key.
+  /// A request to create a user as `mc admin user add` does. The user's name is also the id of
+  /// their access key.
   public record AddMinioUser(String name, String secretKey) {
     @Override
     public String toString() {
@@ -70,7 +72,8 @@ public final class MinioUserOperations {
     }
   }
 
-  /// Names a policy of an account or a group of Millrace.
+  /// A request to detach a policy from an account, or from a group if `group` is true. `name` is
+  /// the account's or group's name in Millrace, not in MinIO.
   public record Detach(String name, boolean group, String policy) {}
 
   public static final Operation<SetPolicy, Imported> POLICY =

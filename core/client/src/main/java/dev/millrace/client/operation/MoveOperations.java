@@ -9,10 +9,12 @@ import dev.millrace.model.ObjectRef;
 import java.util.List;
 import java.util.Optional;
 
-/// Operations that move files, or record renames and copies, so that links, analyses and erasures
-/// can follow them.
+/// Operations that move files, or record that a client has renamed or copied them. With these
+/// records, share links and analysis results follow a file to its new name, and erasing a file also
+/// finds its copies.
 public final class MoveOperations {
-  /// Moves one file or folder like [Request], but without a plan. It never replaces a file.
+  /// A request to move one file or folder. Unlike [Request], it has no preview, and it never
+  /// replaces a file.
   ///
   /// @param path a key, or a folder prefix that ends with `/`
   /// @param toPath the complete new key or prefix
@@ -87,7 +89,8 @@ public final class MoveOperations {
     }
   }
 
-  /// What a move does to something other than its files.
+  /// What a move does to something that is attached to the files, such as a link or a permission.
+  /// That thing is called the subject of an `Effect`.
   public enum Outcome {
     /// The subject goes to the new name.
     FOLLOWS,
@@ -112,7 +115,7 @@ public final class MoveOperations {
     /// The subject for grants and policy statements.
     public static final String RIGHT = "right";
 
-    /// Whether [Request#leaveRights] would change it.
+    /// Whether the caller can avoid this effect by setting [Request#leaveRights].
     public boolean optional() {
       return subject.equals(RIGHT) && outcome == Outcome.FOLLOWS;
     }
@@ -132,13 +135,14 @@ public final class MoveOperations {
       long conflictCount,
       List<KeyScope> conflicts,
       List<Effect> effects) {
-    /// Whether a person should see its effects before the move begins.
+    /// Whether the user should review the effects before the move begins. This is the case unless
+    /// everything simply follows the files and no permissions move.
     public boolean needsConsent() {
       return effects.stream().anyMatch(it -> it.outcome != Outcome.FOLLOWS || it.optional());
     }
   }
 
-  /// Names a move that has begun.
+  /// Identifies a move that has been started.
   public record MoveId(String id) {}
 
   /// The progress of a move, which stays available for ten minutes after it ends.

@@ -27,7 +27,7 @@ public final class PolicyOperations {
 
   public record SetPolicy(String name, String document) {}
 
-  /// Names an account or a group, and a policy.
+  /// A request to attach a policy to the account `name`, or to the group `name` if `group` is true.
   public record Attach(String name, boolean group, String policy) {}
 
   /// Whether a bucket's policy and its requests' ACL headers follow AWS or MinIO semantics.

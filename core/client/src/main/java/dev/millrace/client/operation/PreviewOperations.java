@@ -17,7 +17,9 @@ public final class PreviewOperations {
   /// The maximum number of files in one request.
   public static final int MAX_FILES = 1000;
 
-  /// A position in the order of commits. Get it before the preview, and pass it with the change.
+  /// Marks the moment of a preview, as a sequence number in the catalog's order of commits. Get a
+  /// cutoff before the preview and pass it with the change, which then skips files that have
+  /// changed since.
   ///
   /// @param sequence absent until the cluster has finished its upgrade to 0.6
   public record Cutoff(Optional<Long> sequence) {}

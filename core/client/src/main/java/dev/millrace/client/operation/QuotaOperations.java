@@ -10,9 +10,12 @@ import dev.millrace.model.BucketName;
 import java.util.List;
 import java.util.Optional;
 
-/// Operations on the usage and quotas of buckets and accounts. None of them lists files. While the
-/// usage in an earlier release's catalog is still being counted, an operation on one bucket or
-/// account helps with the count for a few seconds, and then fails with BUSY.
+/// Operations on the usage and quotas of buckets and accounts. They read stored totals, and never
+/// list files.
+///
+/// After an upgrade from a release that kept no totals, the existing files must be counted first.
+/// Until then, an operation on one bucket or account spends a few seconds advancing the count, and
+/// fails with BUSY if it still isn't finished.
 public final class QuotaOperations {
   /// The value that removes a limit in a request.
   public static final long NO_LIMIT = -1;
@@ -35,11 +38,11 @@ public final class QuotaOperations {
       Optional<Long> limitFiles,
       double usedShare) {}
 
-  /// The buckets that the caller may read as a whole. The result is empty while the catalog is
-  /// being counted.
+  /// The usage of each bucket whose entire contents the caller may read. The result is empty while
+  /// the existing files are being counted after an upgrade.
   ///
-  /// @param warnings a sentence for each of these quotas that is nearly used up, and for the
-  ///   caller's own. Administrators get those of all accounts
+  /// @param warnings a sentence for each of these buckets' quotas that is nearly used up, and for
+  ///   the quota of the caller's account. Administrators get the warnings for all accounts
   public record BucketUsages(List<BucketUsage> buckets, List<String> warnings) {}
 
   /// An account's usage, which covers the buckets that it created and its jobs' inputs and results.

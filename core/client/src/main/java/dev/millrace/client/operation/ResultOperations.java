@@ -9,8 +9,9 @@ import dev.millrace.model.ObjectKey;
 import dev.millrace.model.VersionId;
 import java.util.List;
 
-/// Operations that let anyone who can read a recording view its analysis, wherever the result is
-/// stored. They return the report, charts and events without revealing the result's folder.
+/// Operations that let anyone who can read a medical recording, such as an ECG, view its analysis,
+/// wherever the result is stored. They return the report, charts and events without revealing the
+/// result's folder.
 public final class ResultOperations {
   /// One call reads at most this many bytes.
   public static final int MOST_BYTES = 1 << 20;
@@ -22,7 +23,8 @@ public final class ResultOperations {
   public record ReadResult(
       BucketName bucket, ObjectKey key, String file, long offset, int length) {}
 
-  /// The bytes in Base64, with the version, the size and the time of the whole file.
+  /// The requested byte range in Base64, with the version, size and creation time of the whole
+  /// file.
   public record ResultPart(VersionId version, long sizeBytes, long createdMillis, String bytes) {}
 
   public static final Operation<OfFiles, Analysed> FIND =

@@ -52,7 +52,8 @@ public final class RetentionOperations {
   /// Identifies a bucket in which the caller has at least one permission.
   public record OfBucket(BucketName bucket) {}
 
-  /// A bucket's keep rule, which determines when its versions expire.
+  /// A bucket's keep rule, which is Millrace's own setting for when versions expire. It applies in
+  /// addition to any S3 lifecycle rules.
   ///
   /// @param oldVersionsMillis how long a version is kept after it is replaced or deleted, or absent
   ///   for no such limit
@@ -125,8 +126,8 @@ public final class RetentionOperations {
   /// Identifies a noncurrent version, or a delete marker that is its key's only remaining entry.
   /// Requires delete permission.
   ///
-  /// @param current the key's newest version or delete marker. Otherwise, the call fails with
-  ///   INPUT_CHANGED
+  /// @param current the id that the caller expects the key's newest version or delete marker to
+  ///   have. If it has another id, the call fails with INPUT_CHANGED
   public record OldVersion(
       BucketName bucket, ObjectKey key, VersionId version, VersionId current) {}
 

@@ -12,11 +12,12 @@ import java.util.Optional;
 /// Operations on rules, which run a program for each file in a folder. Only a rule's owner and
 /// administrators can manage it. Users who can read its folders can see that it exists.
 public final class RuleOperations {
-  /// The definition of a rule, which has either a template or a job.
+  /// The definition of a rule. A rule either analyses medical recordings according to a template,
+  /// or runs a job, so exactly one of `template` and `job` is present.
   ///
   /// @param path a folder with a trailing `/`, or a pattern with wildcards
   /// @param outputFolder a folder with a trailing `/`
-  /// @param template for an analysis, a template's JSON or the name of a built-in template
+  /// @param template the JSON of an analysis template, or the name of a built-in one
   /// @param job the JSON of a request to `POST /jobs`. Only its program and options are used
   public record RuleDefinition(
       String name,
@@ -94,22 +95,24 @@ public final class RuleOperations {
       String name, Optional<RuleDefinition> definition, Optional<String> owner) {}
 
   public enum RuleState {
-    /// The rule has nothing to do until a file arrives, or a quiet time ends.
+    /// The rule has nothing to do until a file arrives, or until a waiting file has been unchanged
+    /// for `quietSeconds`.
     IDLE,
     WORKING,
     PAUSED,
-    /// A problem keeps the rule from starting jobs. Arrivals wait.
+    /// A problem keeps the rule from starting jobs. New files wait until it is resolved.
     BLOCKED
   }
 
   /// A rule's state and file counts.
   ///
   /// @param input an `mr://` path, as is `output`
-  /// @param waiting the number of files that are waiting for a job, or for the other files in their
-  ///   set
+  /// @param waiting the number of files that are waiting for a job, or for companion files that
+  ///   must be processed together with them
   /// @param problem why the rule is BLOCKED, or another problem that the user should know about
   /// @param note describes what the rule skips
-  /// @param quietUntilMillis the earliest time at which a waiting file's quiet period ends
+  /// @param quietUntilMillis the earliest time at which a waiting file will have been unchanged for
+  ///   long enough to be processed
   /// @param errorInfo the code and details of `problem`
   public record RuleStatus(
       String name,
@@ -200,7 +203,7 @@ public final class RuleOperations {
   /// @param more whether there are more
   public record RuleOrphans(List<String> outputs, boolean more) {}
 
-  /// A file that has failed or waits.
+  /// An input file that has failed or is waiting.
   ///
   /// @param errorInfo the code and details of `reason`, if an error has caused it
   public record RuleInput(
@@ -212,7 +215,8 @@ public final class RuleOperations {
 
   /// A rule's details, with the first 1,000 files of each list.
   ///
-  /// @param incomplete the files that are waiting for other files in their set
+  /// @param incomplete the files that are waiting for companion files that must be processed
+  ///   together with them
   /// @param jobs the rule's unfinished jobs
   public record RuleDetails(
       RuleStatus rule,
@@ -226,7 +230,7 @@ public final class RuleOperations {
   /// @param folder `BUCKET/PREFIX/`, for the rules that read or write there
   public record RuleFilter(Optional<String> folder) {}
 
-  /// The rules that the caller manages, and the others that concern the caller.
+  /// The rules that the caller manages, and other users' rules whose folders the caller can read.
   public record RuleList(List<RuleStatus> rules, List<OtherRule> others) {
     public RuleList(List<RuleStatus> rules) {
       this(rules, List.of());

@@ -7,7 +7,8 @@ import dev.millrace.client.operation.Operation.None;
 import java.util.List;
 import java.util.Optional;
 
-/// The store's sandbox policy, which decides who may run commands and queries at which level.
+/// Operations on the store's sandbox policy, which decides who may run commands and queries at
+/// which level of isolation (see `SandboxLevel`).
 public final class SandboxOperations {
   /// The policy in force.
   ///

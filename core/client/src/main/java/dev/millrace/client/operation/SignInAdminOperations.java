@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// The settings for signing in, and the links between accounts and the people of a directory or an
-/// OpenID provider.
+/// Operations on the sign-in settings, and on the links between accounts and external identities in
+/// an LDAP directory or at an OpenID provider.
 public final class SignInAdminOperations {
   /// One setting.
   ///
@@ -36,13 +36,14 @@ public final class SignInAdminOperations {
   public record SignInState(
       List<SignInSetting> settings, Optional<Long> checkedMillis, List<String> problems) {}
 
-  /// New values by key. An empty one stands for the default.
+  /// A change to the settings, as new values by setting key. An empty value restores the default.
   public record ChangeSignIn(Map<String, String> values) {}
 
-  /// A test of the settings, with `values` in place of the stored ones.
+  /// A request to test the settings, with `values` in place of the stored ones.
   ///
-  /// @param user a person to look up in the directory
-  /// @param redirectUri for the OpenID provider; absent for that of the last sign-in
+  /// @param user a person to look up in the LDAP directory
+  /// @param redirectUri the redirect URI to test with the OpenID provider. If it is absent, the URI
+  ///   of the last sign-in is used
   public record TestSignIn(
       Map<String, String> values, Optional<String> user, Optional<String> redirectUri) {
     public TestSignIn(Map<String, String> values, Optional<String> user) {
@@ -50,9 +51,10 @@ public final class SignInAdminOperations {
     }
   }
 
-  /// One line of a report.
+  /// One line of a test report.
   ///
-  /// @param warning true for a risk that does not keep people from signing in. `ok` is true then
+  /// @param warning true for a risk that doesn't prevent people from signing in. In that case, `ok`
+  ///   is also true
   public record SignInFinding(boolean ok, String text, Optional<Boolean> warning) {
     public SignInFinding(boolean ok, String text) {
       this(ok, text, Optional.empty());

@@ -12,8 +12,9 @@ import dev.millrace.client.operation.Operation.None;
 import java.util.List;
 import java.util.Optional;
 
-/// Profiles, invitations, the second factor, and signing in by OpenID Connect. In a cluster from
-/// release 0.2, changes fail with UNSUPPORTED until its upgrade is finished.
+/// Declares the API operations for profiles, invitations, two-factor authentication, and signing in
+/// by OpenID Connect. In a cluster that is being upgraded from release 0.2, changes fail with
+/// UNSUPPORTED until the upgrade is finished.
 public final class SignInOperations {
   /// The sign-in methods that are available besides a local password.
   ///
@@ -66,8 +67,8 @@ public final class SignInOperations {
   public record FinishOpenId(
       String code, String state, String redirectUri, String seed, Optional<String> label) {}
 
-  /// A sign-in by the device flow of OpenID Connect. The person opens `url`, and confirms
-  /// `userCode` there. The program keeps the rest secret.
+  /// A sign-in by the device flow of OpenID Connect. The user opens `url`, and confirms `userCode`
+  /// there. The program keeps `deviceCode` and `seed` secret, and polls with them.
   public record DeviceFlow(
       String url,
       String userCode,
@@ -78,10 +79,10 @@ public final class SignInOperations {
 
   public record PollDevice(String deviceCode, String seed, Optional<String> label) {}
 
-  /// The state of a device flow.
+  /// The state of a sign-in for which a program is polling.
   ///
-  /// @param session absent until the person has agreed
-  /// @param slowDown whether to wait five seconds longer from now on
+  /// @param session absent until the user has approved the sign-in
+  /// @param slowDown whether to lengthen the polling interval by five seconds from now on
   public record DeviceState(Optional<Issued> session, boolean slowDown) {}
 
   /// A program's request for a session that a person must approve. `label` names the program for
@@ -101,7 +102,7 @@ public final class SignInOperations {
 
   /// Describes the program that asks for a session.
   ///
-  /// @param address of the program's machine
+  /// @param address the network address of the program's machine
   public record ApprovalRequest(String userCode, String label, String address) {}
 
   public record DecideApproval(String userCode, boolean approve) {}

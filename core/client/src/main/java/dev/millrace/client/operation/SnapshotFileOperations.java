@@ -21,7 +21,8 @@ public final class SnapshotFileOperations {
     RENAME
   }
 
-  /// How to handle files that differ or have moved, rather than being missing.
+  /// How to handle files that aren't simply missing from the store, but differ from the snapshot or
+  /// have moved.
   ///
   /// @param skipMoved whether to skip a file that now exists under another name
   public record Choices(OnDifference differing, boolean skipMoved) {}
@@ -72,12 +73,13 @@ public final class SnapshotFileOperations {
     }
   }
 
-  /// A request for a page of a folder.
+  /// A request for a page of a folder in a snapshot.
   ///
   /// @param folder absent for the list of buckets
-  /// @param after the last name of the page before
-  /// @param find words as in [FindOperations.Find]. The page then has the matches at any depth,
-  ///   named by their paths in the folder, and `after` is [SnapshotFolder#next]
+  /// @param after the last name of the previous page
+  /// @param find search words, as in [FindOperations.Find]. If present, the page lists the matches
+  ///   at any depth, named by their paths relative to the folder, and `after` must be
+  ///   [SnapshotFolder#next]
   public record OfSnapshotFolder(
       String target,
       String snapshot,
@@ -91,13 +93,14 @@ public final class SnapshotFileOperations {
     }
   }
 
-  /// A file, or a folder, whose name ends with `/` and which has no size and no time.
+  /// A file or folder in a snapshot. A folder's name ends with `/`, and it has no size or time.
   public record SnapshotEntry(
       String name, Optional<Long> sizeBytes, Optional<Long> createdMillis) {}
 
   /// A page of a folder, in the order of the keys.
   ///
-  /// @param failures where the snapshot has lost names
+  /// @param failures describes the parts of the listing that are missing because the snapshot is
+  ///   damaged
   /// @param next where the next page begins, unless this is the last
   public record SnapshotFolder(
       SnapshotSummary snapshot,

@@ -8,10 +8,12 @@ import dev.millrace.model.KeyScope;
 import java.util.List;
 import java.util.Optional;
 
-/// Operations that accompany deleting and restoring files. Each requires delete permission on the
-/// files, except that [#RESUME_LINKS] accepts either read or delete permission.
+/// Declares the API operations that accompany deleting and restoring files: suspending their share
+/// links, recording when folders were deleted, and purging (permanently removing) files from the
+/// trash. Each requires delete permission on the files, except that [#RESUME_LINKS] accepts either
+/// read or delete permission.
 public final class TrashOperations {
-  /// How many links stop working, or work again.
+  /// The number of share links that were suspended or reactivated.
   public record LinkCount(long links) {}
 
   /// The times of the first and the last delete marker of one deletion.
@@ -24,26 +26,29 @@ public final class TrashOperations {
   /// Folders that were deleted together.
   public record Deletion(Paths folders, Period period) {}
 
-  /// Destroys all versions of the deleted files among up to 500 keys.
+  /// A request to permanently remove all versions of the deleted files in a scope. One call
+  /// examines up to 500 keys.
   ///
   /// @param after [Purged#next] of the previous call
-  /// @param plannedMillis [PurgePlan#untilMillis], to carry out that plan. Without it, a deleted
-  ///   file is kept if a newer file has its name
+  /// @param plannedMillis [PurgePlan#untilMillis], to carry out that plan. If it is absent, a
+  ///   deleted file is kept when a newer file has the same name
   public record Purge(KeyScope scope, Optional<String> after, Optional<Long> plannedMillis) {
     public Purge(KeyScope scope, Optional<String> after) {
       this(scope, after, Optional.empty());
     }
   }
 
-  /// What a purge would do.
+  /// A preview of what a purge would do.
   ///
-  /// @param untilMillis the time of the last deletion in it. A file that is deleted later stays
+  /// @param untilMillis the time of the last deletion that the plan covers. A file that is deleted
+  ///   later stays in the trash
   public record PurgePlan(ChangePlan plan, long untilMillis) {}
 
-  /// What one call did.
+  /// The result of one purge call.
   ///
+  /// @param files how many files were removed
   /// @param locked how many files stay in the trash, because a version of them is locked
-  /// @param next absent after the last key
+  /// @param next where the next call continues, or absent after the last key
   public record Purged(long files, long locked, Optional<String> next) {}
 
   public static final Operation<Paths, LinkCount> SUSPEND_LINKS =

@@ -10,7 +10,8 @@ import dev.millrace.model.ObjectKey;
 import java.util.List;
 import java.util.Map;
 
-/// Finds the links and analyses of files.
+/// Declares the API operations that find what depends on a file: its share links, and the analyses
+/// of it if it is a recording of vital signs.
 public final class UseOperations {
   /// The links and analyses of a file, or of a folder and its contents. Links to an empty folder
   /// are omitted.
@@ -28,7 +29,7 @@ public final class UseOperations {
   /// Names up to 2,000 files of a bucket.
   public record OfFiles(BucketName bucket, List<ObjectKey> keys) {}
 
-  /// The analysis of each file's present content, for those that have one.
+  /// The analysis of each file's current content, by key. Files without one are omitted.
   public record Analysed(Map<String, Analysis> byKey) {}
 
   public static final Operation<KeyScope, Uses> USES =

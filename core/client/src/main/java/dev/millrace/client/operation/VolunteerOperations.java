@@ -8,7 +8,8 @@ import dev.millrace.model.VolunteerLimits;
 import java.util.List;
 import java.util.Optional;
 
-/// Volunteers, and the buckets whose files they may see.
+/// Declares the API operations that manage volunteers, and the buckets whose files they may see. A
+/// volunteer is a PC that contributes spare CPU time to jobs without joining the cluster.
 public final class VolunteerOperations {
   /// What a volunteer does.
   public enum State {
@@ -35,10 +36,11 @@ public final class VolunteerOperations {
       Optional<String> pause,
       long seenMillis) {}
 
-  /// A volunteer.
+  /// A volunteer. A piece is the part of a job's input that one task processes, and its result is
+  /// checked by computing it a second time.
   ///
-  /// @param trusted whether only a sample of its pieces is checked
-  /// @param checkedPieces its pieces that a second computation has confirmed
+  /// @param trusted whether only a sample of the volunteer's pieces is checked
+  /// @param checkedPieces the number of its pieces that a second computation has confirmed
   /// @param connection absent when it has never connected
   public record Volunteer(
       String name,

@@ -8,7 +8,8 @@ import java.util.Optional;
 
 /// Monitoring for watchers, the `sync --watch` commands that upload folders from other PCs.
 public final class WatcherOperations {
-  /// The shortest silence limit. An idle watcher checks in three times within it.
+  /// The smallest allowed value of `maxSilenceMillis`. An idle watcher checks in three times within
+  /// this period.
   public static final Duration MIN_SILENCE = Duration.ofMinutes(15);
 
   public static final Duration MAX_SILENCE = Duration.ofDays(365);
@@ -18,8 +19,10 @@ public final class WatcherOperations {
   /// shortens long texts and lists.
   ///
   /// @param prefix the destination folder in the bucket; empty for the whole bucket
-  /// @param scanAgeMillis if absent, the server keeps the time that it has
-  /// @param uploadAgeMillis if absent, the server keeps the time that it has
+  /// @param scanAgeMillis the time since the last scan. If absent, the server keeps its previous
+  ///   value
+  /// @param uploadAgeMillis the time since the last upload. If absent, the server keeps its
+  ///   previous value
   /// @param waitingFile the file that has been waiting longest to be stored
   /// @param maxSilenceMillis raises an alert after this long without a check-in; absent for never
   /// @param exiting whether the command is about to exit. Such a report never adds a watcher

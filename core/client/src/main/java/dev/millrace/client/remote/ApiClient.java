@@ -117,7 +117,7 @@ final class ApiClient implements NodeDispatcher {
     T apply(HttpReply response) throws IOException;
   }
 
-  /// Sends a body piece by piece.
+  /// Streams a request body.
   @FunctionalInterface
   interface Upload {
     /// Sends the body, and stops early when [HttpConnection#isResponsePending] is true.
@@ -167,8 +167,9 @@ final class ApiClient implements NodeDispatcher {
     }
   }
 
-  /// Requests an object's content. Unless it rejects the request, a node on this machine waits for
-  /// [Reply#name] before sending the content.
+  /// Requests an object's content. A node on this machine can write the content directly into a
+  /// local file (a shared file). It therefore waits for [Reply#name] to supply that file before it
+  /// sends anything, unless it rejects the request.
   ///
   /// @param shared false to have the content sent immediately, even by a node on this machine
   Reply download(Call call, boolean shared) {
@@ -200,9 +201,9 @@ final class ApiClient implements NodeDispatcher {
     }
   }
 
-  /// Sends a request that refers to a shared file to a node on this machine, and leaves the request
-  /// body open. Returns empty if the node isn't local or rejects the request. The caller must then
-  /// send the content normally, which also reports any real error.
+  /// Sends an upload request that passes a local file by path to a node on this machine, and leaves
+  /// the request body open. Returns empty if the node isn't local or rejects the request. The
+  /// caller must then send the content normally, which also reports any real error.
   Optional<Reply> share(Call call) {
     if (!connections.maybeLocal()) {
       return Optional.empty();

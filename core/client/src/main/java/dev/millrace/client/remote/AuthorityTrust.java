@@ -122,8 +122,8 @@ public final class AuthorityTrust implements TlsChoice {
     }
   }
 
-  /// Saves the authority in a file. Several commands may do so at once, and the home may be
-  /// read-only.
+  /// Saves the authority's certificate in a file. Several commands may do so at once, and the
+  /// folder may be read-only.
   private void keep(Path path, X509Certificate authority) {
     Path own = path.resolveSibling(path.getFileName() + "." + ProcessHandle.current().pid());
     try {

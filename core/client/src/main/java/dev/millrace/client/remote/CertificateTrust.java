@@ -52,9 +52,9 @@ public final class CertificateTrust {
     return TlsChoice.of(context, Optional.empty());
   }
 
-  /// The failure for a certificate that is not accepted.
+  /// Returns the exception for a certificate that is not accepted.
   ///
-  /// @param changed whether another one was accepted before
+  /// @param changed whether a different certificate was accepted earlier
   public static MillraceException refusal(URI server, Fingerprint shown, boolean changed) {
     return new MillraceException(
         ErrorCode.ACCESS_DENIED,

@@ -41,7 +41,9 @@ final class Download {
     nodes.attempt(() -> true, api -> runAt(api, callFrom));
   }
 
-  /// @return the bytes received in all
+  /// Downloads the remaining bytes from one node, resuming after broken connections.
+  ///
+  /// @return the total number of bytes received
   private long runAt(ApiClient api, LongFunction<Call> callFrom) {
     int withoutProgress = 0;
     while (true) {
@@ -86,6 +88,7 @@ final class Download {
     }
   }
 
+  /// Informs the sink that the node has written `bytes` more bytes directly into its file.
   static void tell(FileSink sink, long bytes) {
     try {
       sink.writtenElsewhere(bytes);

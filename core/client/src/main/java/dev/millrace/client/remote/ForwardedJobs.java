@@ -11,8 +11,8 @@ import java.io.OutputStream;
 import java.time.Duration;
 import java.util.function.BiConsumer;
 
-/// The `Jobs` implementation with which a gateway forwards calls to the primary balancer. Every
-/// call except `retryFailed` is retried if its response is lost.
+/// The `Jobs` implementation with which a gateway forwards calls to the primary balancer (the
+/// active job scheduler). Every call except `retryFailed` is retried if its response is lost.
 final class ForwardedJobs extends RemoteJobs implements PrimaryJobs {
   private final NodeDispatcher primary;
   private final RemoteJobs waiting;
@@ -20,6 +20,7 @@ final class ForwardedJobs extends RemoteJobs implements PrimaryJobs {
   private final BiConsumer<JobId, OutputStream> results;
 
   /// @param withLongTimeout the same primary, for callers who wait for a job
+  /// @param results writes a job's result to a stream, which the primary can't do
   ForwardedJobs(
       NodeDispatcher primary,
       NodeDispatcher withLongTimeout,

@@ -6,11 +6,11 @@ import java.net.URI;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/// A node that serves a cluster's API.
+/// The connection details of a gateway, which is a node that serves a cluster's API.
 ///
 /// @param address `http://host:port` or `https://host:port`
 /// @param socket its local socket, if it listens on this machine
-/// @param own whether it runs in the caller's home
+/// @param own whether it is the node that runs on the caller's own data directory (home)
 /// @param tls determines whether TLS is used, regardless of the address's scheme
 public record Gateway(
     URI address, Optional<Path> socket, BearerToken token, boolean own, TlsChoice tls) {

@@ -12,13 +12,14 @@ public interface GatewaySource {
   /// because gateways and tokens change.
   List<Gateway> gateways();
 
-  /// Whether a call that fails now could go elsewhere. If not, the client waits longer for a silent
-  /// gateway, and lets it choose the ids of new versions.
+  /// Whether a call that fails now could be retried on another gateway. If not, the client waits
+  /// longer for an unresponsive gateway, and lets the gateway choose the ids of new versions.
   default boolean canFailOver() {
     return true;
   }
 
-  /// Called after each successful call, so it should normally do nothing.
+  /// Called after each successful call, so it must be cheap. An implementation can use it to
+  /// refresh its list of gateways occasionally.
   ///
   /// @param list asks the gateway that responded for the cluster's current gateways
   default void responded(URI gateway, Supplier<List<VerifiedGateway>> list) {}

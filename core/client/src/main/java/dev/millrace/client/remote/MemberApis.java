@@ -20,7 +20,8 @@ import javax.net.ssl.SSLContext;
 /// Gives a gateway access to the APIs of other cluster members, on their data ports over mutual
 /// TLS. Thread-safe.
 public final class MemberApis implements AutoCloseable {
-  /// Finds the leading master, or the primary balancer.
+  /// Finds the node that must handle a call: the leader of the masters, or the primary balancer
+  /// (the active job scheduler).
   public interface Search {
     /// Tries a call on one node after another, for as long as it fails with NOT_LEADER or
     /// UNAVAILABLE.

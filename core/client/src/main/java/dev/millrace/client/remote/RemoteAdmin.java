@@ -14,7 +14,7 @@ import dev.millrace.model.ScrubSummary;
 import dev.millrace.model.cluster.LedgerReport;
 import java.util.List;
 
-/// `Admin` over the API.
+/// Implements `Admin` by calling a node's HTTP API.
 final class RemoteAdmin implements Admin {
   private final NodeDispatcher api;
 

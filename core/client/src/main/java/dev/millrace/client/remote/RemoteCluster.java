@@ -27,7 +27,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/// `ClusterAdmin` over the API.
+/// Implements `ClusterAdmin` by calling a node's HTTP API.
 final class RemoteCluster implements ClusterAdmin {
   private final NodeDispatcher api;
 

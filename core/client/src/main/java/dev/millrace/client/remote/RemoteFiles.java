@@ -37,10 +37,10 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// `Files` over the API.
+/// Implements `Files` by calling a node's HTTP API.
 final class RemoteFiles implements Files {
-  /// The size at which a request is considered full. Even with one more version, it stays below the
-  /// node's limit of 64 KiB.
+  /// The size at which a request that asks which versions are lost is considered full. Even with
+  /// one more version, the request stays below the node's limit of 64 KiB.
   private static final int LOST_REQUEST_BYTES = 48 << 10;
 
   private final NodeDispatcher api;
@@ -75,7 +75,8 @@ final class RemoteFiles implements Files {
     PutRequest named =
         !api.failsOver() || request.version().isPresent() ? request : request.as(newVersion());
     RemotePut put = new RemotePut(named, body);
-    // A login may learn of a second gateway during a put that has no id.
+    // Only a put with a version id is safe to repeat. A put can lack one and still fail over,
+    // because the client may learn of a second gateway while it runs.
     BooleanSupplier repeatable = () -> named.version().isPresent() && put.rewind();
     try {
       return api.attempt(repeatable, put::run);
@@ -83,8 +84,8 @@ final class RemoteFiles implements Files {
       if (e.code() != ErrorCode.CHUNK_GONE || !put.rewind()) {
         throw e;
       }
-      // A gateway doesn't keep a copy of the chunks until the commit, so only this caller can
-      // resend the data.
+      // The stored chunks were lost before the commit. The gateway keeps no copy of them, so only
+      // this caller can resend the data.
       return api.attempt(repeatable, put::run);
     }
   }
@@ -101,7 +102,8 @@ final class RemoteFiles implements Files {
     return VersionJson.object(api.json(Call.of("GET", object("stat", ref))));
   }
 
-  /// Writes the JSON of `FileOperations.LOST` by hand, so that file commands need no mapper.
+  /// Returns the given versions that have no readable copy. The JSON of `FileOperations.LOST` is
+  /// written by hand, so that file commands don't have to load a JSON mapper.
   @Override
   public List<ObjectRef> lost(List<ObjectRef> versions) {
     List<ObjectRef> lost = new ArrayList<>();

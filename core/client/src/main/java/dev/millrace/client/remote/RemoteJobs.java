@@ -30,9 +30,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.zip.CRC32C;
 import java.util.zip.CheckedOutputStream;
 
-/// `Jobs` over the API.
+/// Implements `Jobs` by calling a node's HTTP API. If an older node lacks a route or parameter, the
+/// call falls back to the interface's default implementation.
 sealed class RemoteJobs implements Jobs permits ForwardedJobs {
-  /// A length that no program's name reaches.
+  /// The length to which a program name is truncated in a request. No real program's name is this
+  /// long.
   private static final int NAME_CHARS = 200;
 
   private final NodeDispatcher api;
@@ -70,8 +72,8 @@ sealed class RemoteJobs implements Jobs permits ForwardedJobs {
     }
   }
 
-  /// Requests the remainder if the connection breaks. If the job has failed, that request returns
-  /// the job's error.
+  /// Streams the job's result to `sink`, and requests the remainder if the connection breaks. If
+  /// the job has failed, that request returns the job's error.
   @Override
   public void output(JobId id, OutputStream sink) {
     CRC32C received = new CRC32C();

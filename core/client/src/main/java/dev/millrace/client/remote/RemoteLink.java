@@ -22,8 +22,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/// Downloads the target of a share link, without an account. Data comes directly from the storage
-/// nodes where a plan allows it, and from the gateway otherwise. Not thread-safe.
+/// Downloads the target of a share link, without an account. The gateway hands out *plans*
+/// (`LinkPlan`), each of which lets the client read one section of the file directly from the
+/// storage nodes. Whatever can't be read that way is relayed by the gateway. Not thread-safe.
 public final class RemoteLink implements AutoCloseable {
   private static final int BLOCK_BYTES = (int) (256 * ByteUnits.KIB);
 
@@ -77,7 +78,7 @@ public final class RemoteLink implements AutoCloseable {
       return new Sources(byNode, archive(out));
     }
     if (from == 0 && !first.chunks().isEmpty()) {
-      relay(first, 1, out); // A link counts a download when its first byte is requested.
+      relay(first, 1, out); // Get the first byte from the gateway, so that it counts the download.
     }
     long direct = 0;
     LinkPlan plan = first;
@@ -106,7 +107,8 @@ public final class RemoteLink implements AutoCloseable {
     return new Sources(byNode, out.position - from - direct);
   }
 
-  /// The plan for a later position of the same file.
+  /// Fetches the plan for a later position, and fails with PRECONDITION_FAILED if the file has
+  /// changed since the `first` plan.
   public LinkPlan plan(LinkPlan first, long from) {
     LinkPlan plan = plan(from);
     if (!plan.etag().equals(first.etag())) {
@@ -117,7 +119,7 @@ public final class RemoteLink implements AutoCloseable {
     return plan;
   }
 
-  /// Fetches up to a position through the gateway.
+  /// Downloads through the gateway, from the current position of `out` up to `to`.
   private void relay(LinkPlan plan, long to, Counted out) {
     long from = out.position;
     Call same = call(Optional.empty()).with("If-Match", '"' + plan.etag() + '"');

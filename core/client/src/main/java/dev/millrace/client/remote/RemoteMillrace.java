@@ -51,7 +51,7 @@ public final class RemoteMillrace implements Millrace {
     this.admin = new RemoteAdmin(api);
   }
 
-  /// Returns a client of one node, without another to fall back on.
+  /// Returns a client for a single node, without failover.
   public static RemoteMillrace of(Gateway gateway) {
     return new RemoteMillrace(new ApiClient(gateway));
   }
@@ -71,7 +71,8 @@ public final class RemoteMillrace implements Millrace {
     return failingOver(gateways::get);
   }
 
-  /// Returns a client like that of [#ofCluster], whose source can learn of further gateways.
+  /// Returns a client like that of [#ofCluster], but with a `source` that can discover more
+  /// gateways while the client is in use.
   public static RemoteMillrace failingOver(GatewaySource source) {
     return new RemoteMillrace(new GatewayFailover(source, Clock.system()));
   }
@@ -116,7 +117,7 @@ public final class RemoteMillrace implements Millrace {
     return admin;
   }
 
-  /// The number of other connections that the gateway has now.
+  /// Returns the number of connections that are open at the gateway, excluding this one.
   public int sessions() {
     return api.json(Call.of("GET", ApiClient.path("sessions"))).integer("sessions");
   }

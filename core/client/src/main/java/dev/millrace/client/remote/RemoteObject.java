@@ -17,13 +17,15 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.util.Optional;
 
-/// One download, which takes a single request unless the connection breaks. The response headers
-/// identify the version. A node on this machine then waits to be told whether it may write directly
-/// to a file.
+/// One download of a file version over the HTTP API, which takes a single request unless the
+/// connection breaks. The response headers identify the version. If the node runs on this machine,
+/// it then waits for the client to send the path of a local file, so that it can write to that file
+/// directly instead of sending the content.
 final class RemoteObject implements OpenObject {
   private static final int BLOCK_BYTES = (int) (256 * ByteUnits.KIB);
 
-  /// A size that no object reaches, with as many digits as the node reads.
+  /// An upper bound for sizes and offsets in requests. No object is this large, and the node
+  /// accepts at most 18 digits.
   private static final long MAX_BYTES = 999_999_999_999_999_999L;
 
   private final NodeDispatcher nodes;
@@ -32,7 +34,8 @@ final class RemoteObject implements OpenObject {
   private final ObjectInfo info;
   private final ByteRange.Resolved part;
 
-  /// @param nodes used to fetch the remainder if `api` fails
+  /// @param nodes all gateways, used to fetch the remainder if `api` fails
+  /// @param api the gateway to download from
   RemoteObject(NodeDispatcher nodes, ApiClient api, ObjectRef ref, ByteRange range) {
     // A download can't fail over while the node is writing directly to the file.
     this(nodes, api, api.download(call(ref, range), !nodes.failsOver()), ref, range);

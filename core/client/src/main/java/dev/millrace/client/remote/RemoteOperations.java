@@ -10,7 +10,8 @@ import dev.millrace.http.client.Target;
 import dev.millrace.model.KeyScope;
 import java.util.Map;
 
-/// Calls any [Operation] over the API.
+/// Calls any [Operation] over the HTTP API. The fields of the request record are sent in the path,
+/// and in the query or a JSON body.
 final class RemoteOperations {
   private RemoteOperations() {}
 
@@ -37,7 +38,8 @@ final class RemoteOperations {
     return RecordJson.read(response.bytes(), operation.answer());
   }
 
-  /// Reads one flag of the operation `uses`, without loading [RecordJson].
+  /// Returns the `any` flag of the `uses` operation, which says whether anything depends on the
+  /// files in `scope`. The response is parsed by hand, to avoid the cost of loading [RecordJson].
   static boolean hasUses(NodeDispatcher dispatcher, KeyScope scope) {
     Call call =
         Call.of(

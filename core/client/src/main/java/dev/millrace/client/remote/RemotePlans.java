@@ -18,7 +18,8 @@ import dev.millrace.model.ObjectRef;
 import java.util.Map;
 import java.util.Set;
 
-/// `Plans` over the API.
+/// Implements `Plans` by calling a gateway's HTTP API. A plan lets the client transfer a file's
+/// chunks directly to or from the storage nodes.
 final class RemotePlans implements Plans {
   private final NodeDispatcher api;
 

@@ -36,10 +36,11 @@ import java.util.Optional;
 final class RemotePut {
   private static final int BLOCK_BYTES = (int) (256 * ByteUnits.KIB);
 
-  /// The number of bytes that are sent between two checks whether the node has refused the upload.
+  /// How many bytes are sent between checks for an early error response from the node.
   private static final long LOOK_BYTES = 4 * ByteUnits.MIB;
 
-  /// The smallest file that is passed to a node of this machine by its name.
+  /// The minimum size at which a file is passed by path to a node on this machine, instead of being
+  /// sent.
   static final long SHARED_BYTES = ByteUnits.MIB;
 
   private final PutRequest request;

@@ -27,11 +27,11 @@ final class StallWatchdog {
   /// visibly making progress is never aborted.
   private static final int PROBES_IN_A_TRANSFER = 3;
 
-  /// If there is no other node to try, aborting would only fail the call, so the watchdog waits for
-  /// minutes.
+  /// How many probes must fail if there is no other node to try. Aborting would then only fail the
+  /// call, so the watchdog waits for minutes.
   private static final int PROBES_WITHOUT_FAILOVER = 120;
 
-  /// Any response counts, even an error.
+  /// The probe request. Any response shows that the node is alive, even an error.
   private static final Call PROBE = new Call("HEAD", "/health/live", Map.of());
 
   private final ConnectionPool connections;
@@ -106,7 +106,8 @@ final class StallWatchdog {
     return limit.passed();
   }
 
-  /// Sampling the load needs a thread, so a client starts it only once a response is late.
+  /// Returns how long to wait before checking a probe's timeout again. Sampling this machine's load
+  /// needs a thread, so sampling starts only once a response is late.
   private Duration untilNextCheck(long sentNanos) {
     Duration waited = Duration.ofNanos(clock.nanoTime() - sentNanos);
     if (waited.compareTo(PAUSE) < 0) {

@@ -8,7 +8,8 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 
-/// Reads the `TransferLine`s of a response one at a time.
+/// Reads the progress lines (`TransferLine`) that a node sends while it directly reads or writes a
+/// client's local file.
 final class TransferLines {
   private static final int LINE_BYTES = (int) (64 * ByteUnits.KIB);
 

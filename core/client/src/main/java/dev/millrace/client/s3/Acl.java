@@ -53,7 +53,7 @@ public record Acl(Grantee owner, List<Entry> entries) {
     entries = List.copyOf(entries);
   }
 
-  /// The list that grants nothing to others.
+  /// Returns an ACL that gives the owner full control, and grants nothing to others.
   public static Acl ofOwner(Grantee owner) {
     return new Acl(owner, List.of(new Entry(owner, Permission.FULL_CONTROL)));
   }
@@ -79,7 +79,8 @@ public record Acl(Grantee owner, List<Entry> entries) {
     return entries.stream().anyMatch(entry -> entry.grantee.group());
   }
 
-  /// Whether the list gives a caller a permission.
+  /// Whether this ACL gives `caller` a permission. Grants to the owner are ignored: the owner may
+  /// only read the ACL.
   ///
   /// @param groups whether grants to groups count
   public boolean allows(Caller caller, Permission wanted, boolean groups) {

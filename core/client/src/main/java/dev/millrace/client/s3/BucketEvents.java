@@ -14,7 +14,7 @@ public interface BucketEvents {
   /// @param arn names a target that an administrator has added
   record Notification(String id, String element, String arn, EventFilter filter) {}
 
-  /// A change of a key, as one line of JSON.
+  /// An event about one key, as one line of JSON.
   record Message(String key, Bytes json) {}
 
   /// A subscription to the events that occur after it is opened. Not thread-safe.

@@ -15,12 +15,14 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
-/// Authenticates and authorizes requests to the S3 endpoint. Its decisions use data that is at most
-/// a second old, and changes made through this gateway take effect immediately. Thread-safe.
+/// Authenticates and authorizes requests to the S3 endpoint. An implementation is also called the
+/// *guard*. Its decisions use data that is at most a second old, and changes made through this
+/// gateway take effect immediately. Thread-safe.
 public interface S3Access {
-  /// An access key. Its text form leaves out the secret.
+  /// An access key and the caller that it identifies. `toString` omits the secret.
   ///
-  /// @param sessionToken that its requests must have; empty unless the key is temporary
+  /// @param sessionToken the token that requests signed with this key must carry; empty unless the
+  ///   key is temporary
   record Key(Caller caller, String secret, String sessionToken) {
     public Key(Caller caller, String secret) {
       this(caller, secret, "");
@@ -37,7 +39,7 @@ public interface S3Access {
   /// @param policy narrows the account's permissions
   record Session(String name, Duration life, Optional<String> policy) {}
 
-  /// A new temporary key. Its text form leaves out the secrets.
+  /// A new temporary key. `toString` omits the secrets.
   record TemporaryKey(
       String user, String accessKey, String secret, String sessionToken, long expiresMillis) {
     @Override
@@ -93,7 +95,8 @@ public interface S3Access {
     throw new MillraceException(ErrorCode.UNSUPPORTED, "STS: not served here: ask a gateway");
   }
 
-  /// Notifications and watches, for a caller whom [#permit] has allowed them.
+  /// Returns the interface for bucket notifications and watches. Use it only for a caller whom
+  /// [#permit] has authorized.
   default BucketEvents events() {
     throw new MillraceException(ErrorCode.UNSUPPORTED, "events: not served here: ask a gateway");
   }
@@ -115,7 +118,8 @@ public interface S3Access {
     return false;
   }
 
-  /// Whether removing an object leaves no version of it, and no key below it.
+  /// Whether deleting an object would leave nothing behind: no other version of it, and no key that
+  /// has its key as a folder prefix.
   default boolean isPlainObject(BucketName bucket, String key) {
     return false;
   }
@@ -128,7 +132,8 @@ public interface S3Access {
     throw new MillraceException(ErrorCode.UNSUPPORTED, "mc admin: not served here: ask a gateway");
   }
 
-  /// Fails with ACCESS_DENIED when an ACL grants what is withheld from the caller.
+  /// Fails with ACCESS_DENIED if `acl` grants access that the caller isn't allowed to grant, such
+  /// as public access.
   default void checkAcl(Caller caller, Acl acl) {}
 
   /// Authorizes an action, based on the caller's permissions and the bucket's policy and ACLs.
@@ -174,12 +179,12 @@ public interface S3Access {
   /// @param change called again if a concurrent change intervenes
   void change(Caller caller, BucketName bucket, String action, UnaryOperator<BucketAccess> change);
 
-  /// Checks a policy for a bucket.
+  /// Parses and validates a policy for a bucket, without storing it.
   ///
   /// @throws dev.millrace.base.MillraceException INVALID_ARGUMENT
   BucketAccess.Policy policy(BucketName bucket, String json);
 
-  /// The account with this name, also when it is disabled.
+  /// Returns the account with this name, even if it is disabled.
   Optional<Acl.Grantee> account(String name);
 
   /// Clears the cached bucket information. Call this after a bucket is deleted.

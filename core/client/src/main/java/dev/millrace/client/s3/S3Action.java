@@ -39,7 +39,8 @@ public enum S3Action {
   GET_OBJECT_LEGAL_HOLD("GetObjectLegalHold", Need.READ),
   PUT_OBJECT("PutObject", Need.WRITE),
   PUT_OBJECT_TAGGING("PutObjectTagging", Need.WRITE),
-  /// Tags that come with a put. The ACL of a bucket allows them to its writers.
+  /// Setting tags as part of an upload. Unlike `PUT_OBJECT_TAGGING`, this is allowed to anyone whom
+  /// the bucket's ACL lets write.
   TAG_NEW_OBJECT("PutObjectTagging", Need.WRITE),
   PUT_OBJECT_VERSION_TAGGING("PutObjectVersionTagging", Need.WRITE),
   DELETE_OBJECT_TAGGING("DeleteObjectTagging", Need.WRITE),
@@ -47,7 +48,8 @@ public enum S3Action {
   PUT_OBJECT_RETENTION("PutObjectRetention", Need.WRITE),
   PUT_OBJECT_LEGAL_HOLD("PutObjectLegalHold", Need.OBJECT_OWNER),
   PUT_OBJECT_ACL("PutObjectAcl", Need.SHARE),
-  /// Grants to others that come with a put. The ACL of a bucket allows them to its writers.
+  /// Granting access to others as part of an upload. Unlike `PUT_OBJECT_ACL`, this is allowed to
+  /// anyone whom the bucket's ACL lets write.
   SHARE_NEW_OBJECT("PutObjectAcl", Need.SHARE),
   PUT_OBJECT_VERSION_ACL("PutObjectVersionAcl", Need.SHARE),
   ABORT_MULTIPART_UPLOAD("AbortMultipartUpload", Need.WRITE),
@@ -59,8 +61,9 @@ public enum S3Action {
   PUT_BUCKET_NOTIFICATION("PutBucketNotification", Need.OWNER),
   LISTEN_BUCKET_NOTIFICATION("ListenBucketNotification", Need.LIST);
 
-  /// What a user needs for an action that no policy allows. A bucket's owners are the users with
-  /// all four permissions on the whole bucket.
+  /// The permission that a user needs for an action, unless a policy allows the action. A bucket's
+  /// owners are the users with all four permissions (read, write, delete and share) on the whole
+  /// bucket.
   public enum Need {
     ACCOUNT(false),
     /// Any permission anywhere in the bucket.

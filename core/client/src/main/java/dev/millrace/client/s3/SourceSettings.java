@@ -6,7 +6,9 @@ import dev.millrace.model.BucketSettings;
 import java.util.List;
 import java.util.Optional;
 
-/// The settings of a bucket that an import carries over.
+/// The settings of a bucket on another S3 server, which an import copies to Millrace.
+///
+/// @param suspended whether versioning is suspended
 public record SourceSettings(
     boolean suspended,
     Optional<BucketSettings.DefaultRetention> retention,

@@ -1,6 +1,7 @@
 package dev.millrace.client.s3;
 
-/// The patterns of policies and CORS rules: `*` is any text, and `?` any character.
+/// Matches the wildcard patterns in S3 policies and CORS rules: `*` matches any text, and `?`
+/// matches any one character.
 public final class Wildcards {
   private Wildcards() {}
 

@@ -5,7 +5,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.net.URLEncoder;
 import java.util.regex.Pattern;
 
-/// Values of `Content-Disposition` (RFC 6266). They are printable ASCII, whatever the name is.
+/// Builds `Content-Disposition` header values (RFC 6266). The values are printable ASCII, whatever
+/// characters the file name has.
 public final class ContentDisposition {
   /// The longest name of a file on common file systems.
   private static final int NAME_BYTES = 255;

@@ -10,14 +10,14 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/// Times in header fields (RFC 9110 section 5.6.7).
+/// Formats and parses the dates in HTTP headers (RFC 9110 section 5.6.7).
 public final class HttpDate {
   private static final DateTimeFormatter FIXED =
       DateTimeFormatter.ofPattern("EEE, dd MMM uuuu HH:mm:ss 'GMT'", Locale.US)
           .withZone(ZoneOffset.UTC);
 
-  /// The formats that are read. The first also reads a day of one digit. The others are the two
-  /// obsolete forms.
+  /// The formats that are accepted. The first also allows a one-digit day, and the others are the
+  /// RFC's two obsolete formats.
   private static final List<DateTimeFormatter> READ =
       List.of(
           DateTimeFormatter.RFC_1123_DATE_TIME,

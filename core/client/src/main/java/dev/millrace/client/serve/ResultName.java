@@ -19,7 +19,8 @@ public final class ResultName {
     return of(jobs.explain(id, 1));
   }
 
-  /// Returns the file name for a job's result, from an explanation that names the first input.
+  /// Returns the file name for a job's result. `from` is the job's provenance report, and must list
+  /// at least the first input.
   public static String of(Explanation from) {
     JobSpec spec = from.job().spec();
     if (!spec.outputBucket().equals(BucketName.RESULTS)) {
@@ -28,7 +29,8 @@ public final class ResultName {
     return of(spec.program(), input(from));
   }
 
-  /// The name for the result of a program over a file or a folder, whose name may be empty.
+  /// Returns the file name for the result of running `program` on `input`, which is the name of a
+  /// file or folder and may be empty.
   public static String of(Program program, String input) {
     String stem = input.isEmpty() ? "result" : input;
     if (!(program instanceof Program.Instruction instruction)) {

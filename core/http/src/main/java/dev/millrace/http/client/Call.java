@@ -4,8 +4,8 @@ import dev.millrace.base.MillraceException;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/// A request without its body. The constructor fails with INVALID_ARGUMENT for text that would
-/// change the structure of the request, such as a line break in a header value.
+/// An HTTP request without its body. The constructor fails with INVALID_ARGUMENT for text that
+/// would change the structure of the request, such as a line break in a header value.
 public record Call(String method, String target, Map<String, String> headers) {
   public Call {
     requireWord("method", method, " \t");
@@ -49,7 +49,8 @@ public record Call(String method, String target, Map<String, String> headers) {
     return new Call(method, target, more);
   }
 
-  /// Returns the request for a server that a proxy offers under a path.
+  /// Returns this request with `basePath` in front of its target, for a server that a reverse proxy
+  /// exposes under that path.
   public Call under(String basePath) {
     return new Call(method, basePath + target, headers);
   }

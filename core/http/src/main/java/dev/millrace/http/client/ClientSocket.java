@@ -24,6 +24,8 @@ public final class ClientSocket implements WebSocket.Listener, TextSocket {
   /// How to reach a server.
   ///
   /// @param url an `http` or `https` URL
+  /// @param fingerprint the fingerprint of a certificate to accept even if no trusted authority has
+  ///   issued it
   /// @param proxy an HTTP proxy to tunnel through
   public record Address(
       URI url, Optional<Fingerprint> fingerprint, Optional<InetSocketAddress> proxy) {}
@@ -45,8 +47,9 @@ public final class ClientSocket implements WebSocket.Listener, TextSocket {
   public static CompletableFuture<TextSocket> open(
       Address address, String token, int limitChars, TextSocket.Listener listener) {
     Url url = Url.of(address.url());
-    // The JDK's client rejects non-standard host names, so it gets the IP address instead. A
-    // certificate that an authority has issued for that address proves nothing about the name.
+    // The JDK's client rejects non-standard host names, such as those with `_`, so it gets the IP
+    // address instead. Only a pinned fingerprint is accepted then, because a certificate issued for
+    // the address proves nothing about the name.
     boolean standard = url.hasStandardHost();
     var outside =
         new ExternalHttpClient(

@@ -19,16 +19,17 @@ import org.jspecify.annotations.Nullable;
 
 /// The connections to one node. Idle connections are kept for a while and reused. Thread-safe.
 public final class ConnectionPool implements AutoCloseable {
-  /// Calls that wait for the same Raft log entry all finish at once. If the pool kept fewer idle
-  /// connections than there are such calls, each entry would cause new TLS handshakes.
+  /// The maximum number of idle connections. It is high because calls that wait for the same Raft
+  /// log entry all finish at once. If the pool couldn't keep all their connections, each entry
+  /// would cause new TLS handshakes.
   private static final int MAX_IDLE = 64;
 
   /// A running, reachable node accepts a connection and completes TLS within this time, even under
   /// load.
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
 
-  /// A connection is kept for much less than the node's idle timeout, so that the node rarely
-  /// closes a connection just before it is reused.
+  /// How long an idle connection is kept. This is much less than the node's idle timeout, so that
+  /// the node rarely closes a connection just before it is reused.
   private static final long KEPT_NANOS = TimeUnit.SECONDS.toNanos(15);
 
   /// A request that must not be sent twice gets a connection that was used within this time, or a
@@ -83,7 +84,10 @@ public final class ConnectionPool implements AutoCloseable {
     this.tls = tls;
   }
 
-  /// An idle connection, if there is a suitable one.
+  /// Takes an idle connection from the pool, or returns null if there is no suitable one.
+  ///
+  /// @param repeatable whether the request can safely be sent again, in which case an older
+  ///   connection is acceptable
   public synchronized @Nullable HttpConnection takeIdle(boolean repeatable) {
     checkOpen();
     Idle newest = idle.pollFirst();

@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 /// writes fail. [#close] cancels it, and the caller can then check whether it had expired.
 /// Thread-safe.
 public final class ConnectionTimeout implements AutoCloseable {
+  /// `KEPT` means that the operation finished in time, and `PASSED` that the timeout expired first.
   private enum State {
     RUNNING,
     KEPT,

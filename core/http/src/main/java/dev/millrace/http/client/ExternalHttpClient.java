@@ -28,8 +28,8 @@ import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 import javax.net.ssl.SSLSocketFactory;
 
-/// The client for a server outside the cluster: an S3 server, a webhook, or the gateway of a
-/// volunteer. It follows no redirect. Thread-safe.
+/// The HTTP client for a server outside the cluster: an S3 server, a webhook, or the gateway to
+/// which a volunteer PC connects. It doesn't follow redirects. Thread-safe.
 public final class ExternalHttpClient {
   static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
 
@@ -91,7 +91,7 @@ public final class ExternalHttpClient {
   ///
   /// @param silence the timeout for each read, including reads of the body
   public Reply send(Request request, Duration silence) throws IOException {
-    // `HttpClient` has no time limit for the reads of a body.
+    // Use `HttpURLConnection`, because the JDK's `HttpClient` has no timeout for reading a body.
     URL url = request.url.toURL();
     var connection =
         (HttpURLConnection)

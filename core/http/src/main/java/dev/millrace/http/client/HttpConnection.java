@@ -16,8 +16,8 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.function.Supplier;
 
-/// One connection to the node. One thread at a time may send and one may receive. Any thread may
-/// call [#close].
+/// One HTTP/1.1 client connection to a Millrace node. One thread at a time may send and one may
+/// receive. Any thread may call [#close].
 public final class HttpConnection implements AutoCloseable {
   private static final int INPUT_BYTES = (int) (16 * ByteUnits.KIB);
   private static final int LINE_BYTES = (int) (8 * ByteUnits.KIB);
@@ -58,7 +58,8 @@ public final class HttpConnection implements AutoCloseable {
     return ConnectionTimeout.start(left, transport::close);
   }
 
-  /// Whether the node runs on this machine as this user, as far as the connection can tell.
+  /// Whether this is a Unix-domain socket connection, which means that the node runs on this
+  /// machine as the same user.
   public boolean local() {
     return local;
   }
@@ -144,8 +145,8 @@ public final class HttpConnection implements AutoCloseable {
     return new HttpReply(code, headers, body(method, code, headers));
   }
 
-  /// Requests an upgrade to the [CallHandler] protocol. If the node declines, the connection
-  /// continues with HTTP.
+  /// Requests an upgrade from HTTP to the [CallHandler] protocol, a lighter request-response
+  /// framing between nodes. If the node declines, the connection continues with HTTP.
   public void offerCalls(String target, String common) throws IOException {
     var offer = Map.of("Connection", "Upgrade", "Upgrade", CallHandler.PROTOCOL);
     send(new Call("GET", target, offer), common, new byte[0], 0);

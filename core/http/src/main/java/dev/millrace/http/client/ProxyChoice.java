@@ -14,11 +14,11 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/// Chooses the HTTP proxy for a server by the variables `https_proxy` and `no_proxy`, in lower or
-/// in upper case. Loopback is always reached directly. It never asks the DNS.
+/// Chooses the HTTP proxy for a server from the environment variables `https_proxy` and `no_proxy`,
+/// in lower or upper case. Loopback is always reached directly. No DNS lookups are made.
 ///
-/// `no_proxy` is a list with commas. An entry is `*`, a domain with all names below it, an address,
-/// or a network such as `10.0.0.0/8`.
+/// `no_proxy` is a comma-separated list. An entry is `*`, a domain (which includes its subdomains),
+/// an IP address, or a network such as `10.0.0.0/8`.
 public final class ProxyChoice {
   private ProxyChoice() {}
 
@@ -74,7 +74,7 @@ public final class ProxyChoice {
     try {
       return TrustedProxies.parse(List.of(entry)).contains(address.get());
     } catch (MillraceException _) {
-      return false; // The entry is a name.
+      return false; // The entry is a host name, which can't match an IP address.
     }
   }
 

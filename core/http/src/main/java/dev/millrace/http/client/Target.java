@@ -7,8 +7,9 @@ import dev.millrace.base.Text;
 import dev.millrace.http.PercentCoding;
 import java.util.Optional;
 
-/// A request target: path and query. All characters except letters, digits and `-._~` are
-/// percent-encoded (RFC 3986), so that no proxy or server can read it in another way.
+/// Builds an HTTP request target: the path and query. All characters except letters, digits and
+/// `-._~` are percent-encoded (RFC 3986), so that every proxy and server interprets them in the
+/// same way.
 public final class Target {
   private final StringBuilder text;
   private boolean hasQuery;

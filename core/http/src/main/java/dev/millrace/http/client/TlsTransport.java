@@ -17,8 +17,8 @@ import javax.net.ssl.SSLSocket;
 
 /// A TLS connection over TCP. The peer is verified only by the context's trust manager.
 final class TlsTransport implements Transport {
-  /// The plaintext of one TLS record (RFC 8446 section 5.1). Head and body of a small request fit
-  /// into one.
+  /// The maximum plaintext size of one TLS record (RFC 8446 section 5.1). Output is buffered to
+  /// this size, so that the head and body of a small request share one record.
   private static final int RECORD_BYTES = (int) (16 * ByteUnits.KIB);
 
   private static final Duration FIRST_HANDSHAKE = Duration.ofSeconds(30);
@@ -36,8 +36,8 @@ final class TlsTransport implements Transport {
   }
 
   /// @param atMost the timeout for connecting and the handshake together
-  /// @param first whether to allow a slow first handshake, provided that the server is never silent
-  ///   for twice `atMost`
+  /// @param first whether this is the first handshake, which is slow while the TLS classes load. It
+  ///   may take up to 30 seconds, provided that the server is never silent for twice `atMost`
   static TlsTransport connect(
       TlsChoice.Settings settings, String host, int port, Duration atMost, boolean first)
       throws IOException {

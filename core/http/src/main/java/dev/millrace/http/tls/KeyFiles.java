@@ -19,7 +19,8 @@ import org.bouncycastle.openssl.PEMKeyPair;
 import org.bouncycastle.openssl.PEMParser;
 import org.bouncycastle.pkcs.PKCS8EncryptedPrivateKeyInfo;
 
-/// The PEM files of a [ServerKey]. They may be one file.
+/// The paths of the PEM files that hold a [ServerKey]'s certificate chain and private key. Both may
+/// be in the same file.
 ///
 /// @param key an RSA, ECDSA or EdDSA key without a passphrase, in PKCS #8, PKCS #1 or SEC 1
 public record KeyFiles(Path certificate, Path key) {

@@ -49,7 +49,7 @@ public final class Pem {
     return found;
   }
 
-  /// Replaces a file, which only its owner can read.
+  /// Writes a certificate to a file that only its owner can read, replacing any existing file.
   public static void write(Path file, X509Certificate certificate) throws IOException {
     PrivateFile.replace(file, encode(certificate).getBytes(ISO_8859_1));
   }

@@ -58,7 +58,7 @@ public final class SelfSignedCertificateStore {
       return false;
     }
     try {
-      // Otherwise a crash could leave the old certificate beside the new key.
+      // Delete the old certificate first. Otherwise a crash could leave it beside the new key.
       Files.deleteIfExists(files.certificate());
     } catch (IOException e) {
       throw new MillraceException(

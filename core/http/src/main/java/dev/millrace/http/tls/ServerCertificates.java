@@ -12,8 +12,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// The certificates that a gateway presents for HTTPS. Browsers and other programs get the
-/// configured certificate, or else the gateway's self-signed one. A client that requests
-/// [#INTERNAL_NAME] gets the internal certificate. Thread-safe. See decision 46.
+/// configured certificate, or else the gateway's self-signed one. Millrace's command line can
+/// request [#INTERNAL_NAME] to get the internal certificate instead, which is issued by an
+/// authority that it already trusts. Thread-safe. See decision 46.
 public final class ServerCertificates {
   /// The server name (RFC 6066) with which a client asks for the internal certificate.
   public static final String INTERNAL_NAME = "gateway.millrace.invalid";
@@ -99,7 +100,7 @@ public final class ServerCertificates {
       return List.of(own.certificate());
     }
     X509Certificate[] chain = given.chain().toArray(X509Certificate[]::new);
-    // UNKNOWN is the JDK's name for the key exchange of TLS 1.3.
+    // The JDK expects the authentication type "UNKNOWN" for TLS 1.3.
     var presented =
         new ServerTrust.PresentedChain(
             given.chain(), trust -> trust.checkServerTrusted(chain, "UNKNOWN"));

@@ -4,7 +4,8 @@ import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
 import java.util.List;
 
-/// A private key with its certificate, which is followed by those of its issuers.
+/// A server's private key and certificate chain. The chain starts with the server's own
+/// certificate, followed by its issuers.
 public record ServerKey(PrivateKey key, List<X509Certificate> chain) {
   public ServerKey {
     chain = List.copyOf(chain);

@@ -55,8 +55,8 @@ public final class ServerTrust extends X509ExtendedTrustManager {
     return context(new ServerTrust(judge));
   }
 
-  /// A context that accepts a certificate with this fingerprint, and one that a standard authority
-  /// has issued for the server's name.
+  /// Returns a context that accepts a certificate if it has the pinned fingerprint, or if a
+  /// standard authority has issued it for the server's name.
   ///
   /// @param authorities false to accept only the fingerprint
   public static SSLContext pinned(Optional<Fingerprint> pinned, boolean authorities) {

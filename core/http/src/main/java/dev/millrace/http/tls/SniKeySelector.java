@@ -17,7 +17,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Chooses a server's key by the name that the client asks for.
+/// A TLS key manager that chooses the server's certificate by the name that the client requests
+/// (SNI). A request for `ServerCertificates.INTERNAL_NAME` gets the internal certificate, and any
+/// other gets the public one.
 final class SniKeySelector extends X509ExtendedKeyManager {
   private static final Logger LOG = LoggerFactory.getLogger(SniKeySelector.class);
   private static final String PUBLIC = "public";

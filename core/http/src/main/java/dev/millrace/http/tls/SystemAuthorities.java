@@ -13,12 +13,14 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The certificate authorities of the operating system. The runtime in Millrace's package has a
-/// list of its own, which lacks those that an administrator has added to the system.
+/// Reads the certificate authorities that the operating system trusts. The Java runtime bundled
+/// with Millrace has its own list, which lacks any authorities that an administrator has added to
+/// the system.
 final class SystemAuthorities {
   private static final Logger LOG = LoggerFactory.getLogger(SystemAuthorities.class);
 
-  /// The paths of the bundles of Debian, Arch and Alpine; of Red Hat, old and new; and of SUSE.
+  /// The paths of the CA bundle on Debian, Arch and Alpine, on older Red Hat, on newer Red Hat, and
+  /// on SUSE.
   private static final List<String> BUNDLES =
       List.of(
           "/etc/ssl/certs/ca-certificates.crt",
@@ -28,9 +30,9 @@ final class SystemAuthorities {
 
   private SystemAuthorities() {}
 
-  /// Reads the certificates in the file that `SSL_CERT_FILE` names, as OpenSSL does, or else in the
-  /// system's bundle. Returns none if the Java property `javax.net.ssl.trustStore` has chosen the
-  /// authorities.
+  /// Reads the certificates in the file given by `SSL_CERT_FILE`, as OpenSSL does, or else in the
+  /// system's bundle. Returns an empty list if the Java property `javax.net.ssl.trustStore` is set,
+  /// because that property then decides which authorities are trusted.
   static List<Certificate> read() {
     if (System.getProperty("javax.net.ssl.trustStore") != null) {
       return List.of();

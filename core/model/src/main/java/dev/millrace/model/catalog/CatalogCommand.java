@@ -241,7 +241,7 @@ public sealed interface CatalogCommand<R>
   /// [#CONDEMNED_DAYS], and condemning a chunk again renews it. Returns the chunks that are now
   /// condemned, skipping any that a version or job references or that are listed as garbage.
   record CondemnChunks(List<ChunkId> chunks) implements CatalogCommand<Set<ChunkId>> {
-    /// Once a mark has been dropped, writers that started before it are still rejected.
+    /// How long the mark is kept. Writers that started before it are rejected even after that.
     public static final int CONDEMNED_DAYS = 30;
 
     public CondemnChunks {

@@ -29,8 +29,11 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/// A read-only query to the catalog. A query that returns a [Page] specifies the entry after which
-/// the page starts, which is absent for the first page.
+/// A read-only query to the catalog (the metadata database). A query that returns a [Page]
+/// specifies the entry after which the page starts, which is absent for the first page.
+///
+/// A *general record* is a key-value entry ([StoredRecord]), and *garbage* is chunks that are
+/// waiting to be freed.
 ///
 /// @param <R> the type of its result
 public sealed interface CatalogQuery<R> {
@@ -70,7 +73,7 @@ public sealed interface CatalogQuery<R> {
   /// Returns `Optional.empty()` when there is no such volume.
   record GetVolume(VolumeId id) implements CatalogQuery<Optional<Volume>> {}
 
-  /// The volume map, by id.
+  /// Lists all volumes, ordered by id.
   record ListVolumes(Optional<VolumeId> after) implements CatalogQuery<Page<Volume>> {
 
     /// The volumes of all pages.
@@ -210,7 +213,8 @@ public sealed interface CatalogQuery<R> {
       checkPage(limit);
     }
 
-    /// Asks for all versions: every master key is older than the last possible one.
+    /// Returns a query for all versions, whatever their master key, by passing the highest possible
+    /// key number.
     public static VersionsToRewrap ofAnyKey(Optional<ObjectRef> after) {
       return new VersionsToRewrap(Integer.MAX_VALUE, after, Limits.PAGE_ENTRIES);
     }
@@ -220,19 +224,22 @@ public sealed interface CatalogQuery<R> {
   /// orphaned chunks.
   record ListLeases() implements CatalogQuery<List<Lease>> {}
 
-  /// How many commands were refused because of their epoch ([CatalogCommand.Fenced]).
+  /// Counts the commands that were rejected because they came from a balancer that has been
+  /// replaced (see [CatalogCommand.Fenced]).
   record CountStaleCommands() implements CatalogQuery<Integer> {}
 
-  /// How many sessions of commands were opened so far; see [CommandId].
+  /// Counts the sessions that processes have opened so far for sending commands. See [CommandId].
   record CountSessions() implements CatalogQuery<Integer> {}
 
-  /// The highest [ObjectVersion#sequence] so far. Requires feature format 12.
+  /// Returns the highest [ObjectVersion#sequence] so far. Requires data format 12.
   record LastSequence() implements CatalogQuery<Long> {}
 
-  /// The registry of the cluster; [StoredRegistry#NONE] in the catalog of one machine.
+  /// Returns the cluster's registry of nodes and join tokens, or [StoredRegistry#NONE] on a
+  /// standalone node.
   record GetRegistry() implements CatalogQuery<StoredRegistry> {}
 
-  /// A general record. A cluster has none before its upgrade to format 8 is finished.
+  /// Returns a general record, or empty if it doesn't exist. A cluster has no general records until
+  /// its upgrade to data format 8 is finished.
   record GetRecord(String kind, String key) implements CatalogQuery<Optional<StoredRecord>> {
     public GetRecord {
       RecordChange.checkName(kind, key);

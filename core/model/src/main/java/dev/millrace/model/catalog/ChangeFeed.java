@@ -5,10 +5,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.millrace.base.Bytes;
 import dev.millrace.model.ObjectVersion;
 
-/// Defines the general records through which the catalog reports changed keys. While a bucket has a
-/// record of kind [#WATCHED], every command that adds a version or delete marker to it also writes
-/// a record of kind [#CHANGED]. The consumer deletes that record on the condition that it still has
-/// the revision that the consumer read.
+/// Defines the key-value records ([StoredRecord]) through which the catalog reports changed keys.
+/// While a bucket has a record of kind [#WATCHED], every command that adds a version or delete
+/// marker to it also writes a record of kind [#CHANGED]. The consumer deletes that record only if
+/// it still has the revision that the consumer read, so a further change in the meantime isn't
+/// lost.
 public final class ChangeFeed {
   /// The kind of the record that marks a bucket as watched. Its key is the name of a bucket.
   public static final String WATCHED = "watched-bucket";

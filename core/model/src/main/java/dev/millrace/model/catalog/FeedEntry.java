@@ -19,9 +19,11 @@ import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Optional;
 
-/// One change in the feed of a bucket. While a bucket has a general record of kind [#ENABLED], the
-/// catalog writes an entry in the commit of each change. Numbers in a stored value are big-endian.
-/// See decision 121.
+/// One change in a bucket's feed, which is the ordered log of changes to its files. While a bucket
+/// has a key-value record ([StoredRecord]) of kind [#ENABLED], the catalog writes an entry as part
+/// of each change's commit. See decision 121.
+///
+/// The stored value has this layout, with sizes in bytes and numbers in big-endian order:
 ///
 /// ```
 /// | type 1 | time 8 | length 2 | key | version 16 | null version 1 | size 8 | length 2 | ETag |
@@ -31,8 +33,9 @@ import java.util.Optional;
 /// @param position from 1, without gaps, in the order of the commits
 /// @param sizeBytes 0 unless a version was created
 /// @param etag empty unless a version was created
-/// @param bucketId tells buckets of the same name apart
-/// @param principal as in [FeedOrigin], like `address`
+/// @param bucketId distinguishes a bucket from a deleted one of the same name
+/// @param principal the account that made the change (see [FeedOrigin])
+/// @param address the address of the client that made the change
 public record FeedEntry(
     long position,
     Type type,

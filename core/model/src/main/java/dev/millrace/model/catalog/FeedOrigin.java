@@ -8,9 +8,10 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/// Identifies who is making a change, for the change's [FeedEntry]. The origin is bound to the
-/// thread that serves a request. It is attached to the command as a general record, which the same
-/// command deletes again.
+/// Identifies who is making a change to a file, for the change's entry in its bucket's log of
+/// changes ([FeedEntry]). The origin is bound to the thread that serves a request. To reach the
+/// catalog, it is attached to the command as a key-value record, which the same command deletes
+/// again, so that nothing is left stored.
 ///
 /// @param principal the account name, or empty for a job or a background task
 /// @param address the client's address, which may be empty

@@ -2,16 +2,20 @@ package dev.millrace.model.catalog;
 
 import java.nio.ByteBuffer;
 
-/// A period during which a key's current version was one that has since been destroyed. The catalog
-/// stores it as a general record under the id of the next newer history entry. The record therefore
-/// contains no file name, follows moves, and is deleted with the history. Its value is the two
-/// timestamps, each as 8 big-endian bytes. See `docs/design/files.md`.
+/// A period for which a key's history can't say what the file contained, because the version that
+/// was current then has since been permanently deleted.
+///
+/// The catalog stores the gap as a key-value record ([StoredRecord]) under the id of the next newer
+/// version or delete marker. The record therefore contains no file name, follows moves, and is
+/// deleted with the history. Its value is the two timestamps, each as 8 big-endian bytes. See
+/// `docs/design/files.md`.
 ///
 /// @param toMillis exclusive
 public record HistoryGap(long fromMillis, long toMillis) {
   public static final String KIND = "history-gap";
 
-  /// The key of the record for the time before an upgrade, in which no gaps were recorded.
+  /// The key of a special record that covers the time before the store was upgraded to a release
+  /// that records gaps.
   public static final String UNRECORDED = "";
 
   public boolean contains(long millis) {

@@ -3,9 +3,9 @@ package dev.millrace.model.catalog;
 import dev.millrace.base.Check;
 import dev.millrace.model.Overwrite;
 
-/// Executes a command only if the policy allows it to replace or delete every file that it would
-/// replace or delete. Otherwise it fails with PRECONDITION_FAILED and changes nothing. It can't
-/// contain a move. Available from format 13 on.
+/// Wraps a catalog command so that it is executed only if `policy` allows overwriting every file
+/// that the command would replace or delete. Otherwise it fails with PRECONDITION_FAILED and
+/// changes nothing. It can't wrap a move. Requires data format 13.
 ///
 /// [CatalogCommand.PublishJob] and [CatalogCommand.PublishFiles] don't need this wrapper, because
 /// they apply the policy of their job.

@@ -5,7 +5,7 @@ import dev.millrace.model.Shortfall;
 import dev.millrace.model.VersionId;
 import java.util.Optional;
 
-/// One key of an [ObjectCommand.Move].
+/// Describes how one key is renamed by the catalog command [ObjectCommand.Move].
 public sealed interface KeyMove {
   ObjectKey from();
 
@@ -17,10 +17,11 @@ public sealed interface KeyMove {
   /// Moves all of a key's versions and delete markers, keeping their ids and dates, and leaves
   /// nothing behind.
   ///
-  /// The moved history is placed on top of the history of `to`. However, a deleted file's history
-  /// is placed below an existing file, and so replaces nothing.
+  /// The moved versions become newer than any versions that `to` already has. The exception is a
+  /// deleted file that is moved onto an existing file: its versions become older than the existing
+  /// ones, so it replaces nothing.
   ///
-  /// @param replaced absent if there must be no file at `to`
+  /// @param replaced the file that is expected at `to`, or absent if there must be none
   record Whole(ObjectKey from, ObjectKey to, VersionId newest, Optional<Replaced> replaced)
       implements KeyMove {}
 
@@ -33,7 +34,10 @@ public sealed interface KeyMove {
   /// Copies the current version and deletes its key, so the history stays at the old name. The copy
   /// replaces a file at `to`, as a put does.
   ///
-  /// @param shortfall as in [CatalogCommand.CopyVersion]
+  /// @param copy the id for the new version
+  /// @param marker the id for the delete marker at the old name
+  /// @param shortfall the copies that the chunks lack under the destination bucket's storage
+  ///   policy, as in [CatalogCommand.CopyVersion]
   record Current(
       ObjectKey from,
       ObjectKey to,

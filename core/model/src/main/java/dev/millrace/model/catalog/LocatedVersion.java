@@ -12,11 +12,12 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// A version, together with the rows of its volumes as of the same moment.
+/// A version, together with the catalog's rows for the volumes that hold its chunks, read at the
+/// same moment. The rows tell a reader which nodes have the data.
 ///
-/// @param volumes in manifest order. A row may be missing because the volume map doesn't have it,
-///   the response was full, or a master of an older release responded. Readers fetch missing rows
-///   with [CatalogQuery.ListVolumes]
+/// @param volumes in the order of the version's chunks. A row may be missing because the catalog
+///   doesn't have it, the response was full, or a master of an older release responded. Readers
+///   fetch missing rows with [CatalogQuery.ListVolumes]
 public record LocatedVersion(ObjectVersion version, List<Volume> volumes) {
   public LocatedVersion {
     volumes = List.copyOf(volumes);

@@ -11,9 +11,9 @@ import dev.millrace.model.VersionId;
 import dev.millrace.model.task.TaskOrder;
 import java.util.Comparator;
 
-/// Identifies the standard error log of one try of a task.
+/// Identifies the standard error log of one attempt to run a task.
 ///
-/// @param tried the number of the try, starting at 1
+/// @param tried the number of the attempt, starting at 1
 public record LogName(JobId job, TaskId task, int tried) {
   /// Orders a job's logs numerically, unlike their keys, in which 10 sorts before 2.
   public static final Comparator<LogName> ORDER =

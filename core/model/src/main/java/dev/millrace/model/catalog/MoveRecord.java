@@ -22,9 +22,10 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/// The catalog's record of a move from one key to another. It is stored as two general records with
-/// the same value, so it can be found by either name. The records outlive the moved versions, and
-/// only an erasure deletes them. Moving a long history creates several such pairs.
+/// The catalog's record of a file's move from one key to another. It is stored as two key-value
+/// records ([StoredRecord]) with the same value, so that it can be found by either name. The
+/// records outlive the moved versions, and only erasing the file deletes them. Moving a file with
+/// more than `VERSIONS` versions creates several such pairs.
 ///
 /// A record's key is the name, a NUL, and the sequence in hexadecimal. In the value, numbers are
 /// big-endian, and each string is preceded by its length in 2 bytes.
@@ -37,7 +38,8 @@ import java.util.stream.Stream;
 /// @param sequence orders the moves across the whole catalog
 /// @param versions the ids of the moved versions, newest first, or the id of the single version
 ///   that was copied
-/// @param copy the new version that a [KeyMove.Current] created
+/// @param copy the new version, if only the current version was copied and the history stayed at
+///   the old name (see [KeyMove.Current])
 public record MoveRecord(
     KeyScope from,
     KeyScope to,

@@ -10,7 +10,8 @@ import dev.millrace.model.ObjectRef;
 import dev.millrace.model.ObjectVersion;
 import dev.millrace.model.StoredVersion;
 
-/// The checks of an [ObjectCommand] that a gateway also makes, before it sends the command.
+/// The checks that the catalog applies to an [ObjectCommand], and that a gateway also makes before
+/// it sends the command.
 public final class ObjectChecks {
   private ObjectChecks() {}
 
@@ -37,7 +38,8 @@ public final class ObjectChecks {
             .formatted(Text.printable(file.toString()), ObjectCommand.Move.VERSIONS));
   }
 
-  /// Fails with OBJECT_LOCKED for a version that must keep its name.
+  /// Fails with OBJECT_LOCKED if the version is protected by object lock, and therefore can't be
+  /// moved.
   public static void requireMovable(ObjectVersion version, long nowMillis) {
     if (version instanceof StoredVersion it
         && it.stored().details().lock().holds(nowMillis, false)) {

@@ -17,8 +17,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// The commands behind the S3 features of buckets and versions, implemented by `ObjectRules`. In
-/// all of them, [VersionId#NULL] refers to a key's null version.
+/// The catalog commands behind the S3 features of buckets and versions, implemented by
+/// `ObjectRules`. In all of them, [VersionId#NULL] refers to a key's null version, which is the one
+/// written while versioning was not enabled.
 @SuppressWarnings("InlineMeSuggester") // the deprecated constructors stay for good
 public sealed interface ObjectCommand<R> extends CatalogCommand<R> {
   /// Creates a bucket with settings. It fails as [CatalogCommand.CreateBucket] does.
@@ -94,9 +95,9 @@ public sealed interface ObjectCommand<R> extends CatalogCommand<R> {
     }
   }
 
-  /// Changes the tags, the ACL or the lock of a version. Fails with NO_SUCH_BUCKET, NO_SUCH_KEY,
-  /// NO_SUCH_VERSION; with OBJECT_LOCKED for a retention that can't be changed so; with
-  /// INVALID_ARGUMENT for a lock in a bucket without object lock.
+  /// Changes the tags, the ACL or the lock of a version. Fails with NO_SUCH_BUCKET, NO_SUCH_KEY or
+  /// NO_SUCH_VERSION; with OBJECT_LOCKED if the existing retention doesn't allow the change; and
+  /// with INVALID_ARGUMENT for a lock in a bucket without object lock.
   record Amend(ObjectRef ref, Amendment amendment) implements ObjectCommand<StoredVersion> {}
 
   /// Renames keys atomically, and records a [MoveRecord] for each. Implemented by `MoveRules`.
@@ -122,9 +123,10 @@ public sealed interface ObjectCommand<R> extends CatalogCommand<R> {
   /// INPUT_CHANGED if it would hide, replace or change something that the import hasn't seen.
   sealed interface Import<R> extends ObjectCommand<R> {}
 
-  /// Adds a version with its date and id at the source.
+  /// Adds a version, keeping the date and id that it has at the source.
   ///
-  /// @param exactLock whether its lock is that of the source, so that no default retention applies
+  /// @param exactLock whether its lock was copied from the source, in which case the bucket's
+  ///   default retention isn't applied
   record ImportObject(
       BucketName bucket,
       ObjectKey key,
@@ -134,13 +136,14 @@ public sealed interface ObjectCommand<R> extends CatalogCommand<R> {
       boolean exactLock)
       implements Import<StoredVersion> {}
 
-  /// Adds a delete marker with its date and id at the source.
+  /// Adds a delete marker, keeping the date and id that it has at the source.
   record ImportMarker(BucketName bucket, ObjectKey key, VersionId id, ImportOrder order)
       implements Import<Done> {}
 
   /// Makes a version or delete marker the newest of its key. It keeps its ids, date and lock.
   ///
-  /// @param current the newest one before
+  /// @param current the version or delete marker that is expected to be the newest before this
+  ///   command
   record Promote(ObjectRef ref, VersionId current) implements Import<Done> {}
 
   /// Updates a version's tags and lock to match the source. Fails with OBJECT_LOCKED if that would

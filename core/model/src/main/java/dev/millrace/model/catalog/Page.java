@@ -81,12 +81,13 @@ public record Page<E>(List<E> entries, boolean last) {
       return true;
     }
 
-    /// The page, after an entry did not fit.
+    /// Returns the page, marked as having more entries after it. Call this after `add` has returned
+    /// false.
     public Page<E> full() {
       return new Page<>(entries, false);
     }
 
-    /// The last page, after all entries were added.
+    /// Returns the page, marked as the last one. Call this after all entries have been added.
     public Page<E> last() {
       return new Page<>(entries, true);
     }

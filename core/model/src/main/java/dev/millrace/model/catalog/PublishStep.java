@@ -8,13 +8,14 @@ import dev.millrace.model.task.JobHistory;
 import dev.millrace.model.task.StepReport;
 import java.util.List;
 
-/// Publishes everything that a step changed, stores its output streams and ends its job, all at
-/// once. Available from format 13 on. See decision 255.
+/// The catalog command that finishes a workflow step, which is a job that runs one command for an
+/// external workflow engine. It atomically publishes all files that the step changed, stores its
+/// output streams and ends its job. Requires data format 13. See decision 255.
 ///
 /// If someone else has changed one of the same files since the job was accepted, the job ends as
 /// FAILED and the step's files are stored in `.results` instead. The command fails with
-/// INPUT_CHANGED if a version that the step read has been destroyed. When it is executed again, it
-/// returns the same job.
+/// INPUT_CHANGED if a version that the step read has been destroyed. Repeating the command returns
+/// the same job.
 ///
 /// @param firstId a fresh id. Copies and delete markers get consecutive ids, starting with it
 public record PublishStep(

@@ -12,15 +12,17 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/// Writes or deletes one [StoredRecord]. The constructor fails with INVALID_ARGUMENT for an invalid
-/// kind or key, and with TOO_LARGE for a value above [#VALUE_BYTES].
+/// Writes or deletes one of the catalog's key-value records ([StoredRecord]). The constructor fails
+/// with INVALID_ARGUMENT for an invalid kind or key, and with TOO_LARGE for a value above
+/// [#VALUE_BYTES].
 ///
-/// @param kind 1 to 64 characters from `A-Z a-z 0-9 . _ -`
+/// @param kind the record's type, which serves as a namespace for keys: 1 to 64 characters from
+///   `A-Z a-z 0-9 . _ -`
 /// @param key valid Unicode of at most [#KEY_BYTES] in UTF-8; may be empty
 /// @param expectedRevision absent for an unconditional change, or 0 if the record must not exist
 /// @param value absent to delete the record, which need not exist
-/// @param format the feature format that must be active before the writer makes this change, or 0
-///   for any. It is not sent to the catalog
+/// @param format the data format version that the cluster must have been upgraded to before the
+///   writer makes this change, or 0 for any. It is not sent to the catalog
 @SuppressWarnings("InlineMeSuggester") // the deprecated constructors stay for good
 public record RecordChange(
     String kind, String key, OptionalLong expectedRevision, Optional<Bytes> value, int format) {

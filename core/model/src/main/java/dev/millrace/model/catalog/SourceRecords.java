@@ -30,23 +30,25 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/// Defines the general records that list the versions from which a job or a copy took its data. The
-/// records outlive those versions, so an erasure can follow a chain of derived files even if an
-/// intermediate file no longer exists.
+/// Defines the catalog's key-value records ([StoredRecord]) that list the sources of a job or a
+/// copy, that is, the versions from which it took its data. The records outlive those versions, so
+/// that erasing a file can follow a chain of derived files even if an intermediate file no longer
+/// exists.
 ///
 /// A record's key is the id of the job or copy, a `/`, and a number. Its value is a sequence of up
-/// to 1,000 sources. Numbers are big-endian.
+/// to 1,000 sources in this layout, with sizes in bytes and numbers in big-endian order:
 ///
 /// ```
 /// | version 16 | size 8 | length 2 | ETag | taken bytes 8 | fields 1 |
 /// | producer 16 | mark 4 | chunk 16 |
 /// ```
 ///
-/// `fields` is 1 if there is a producer, or 2 if there is also a mark, plus 4 if there is a chunk.
-/// Marks and chunks are written from format 11 on.
+/// The last three parts are optional (see `Source`). `fields` is 1 if there is a producer, or 2 if
+/// there is also a mark, plus 4 if there is a chunk. Marks and chunks are written only from data
+/// format 11 on.
 public final class SourceRecords {
-  /// The kind of the records for jobs. From format 9 on the catalog writes them when it accepts a
-  /// job, and deletes them with it.
+  /// The kind of the records for jobs. From data format 9 on, the catalog writes them when it
+  /// accepts a job, and deletes them with the job.
   public static final String OF_JOB = "sources-of-job";
 
   /// The kind of the records for copies whose bytes were written again. The first entry of each
@@ -60,9 +62,11 @@ public final class SourceRecords {
   /// A version that a job or a copy read.
   ///
   /// @param takenBytes how many of its bytes were read
-  /// @param mark the [OutputSourceMetadata#input], if the version is an output of `--each`
-  /// @param chunk the version's first chunk, which its copies by reference share until they are
-  ///   rewritten
+  /// @param producer the job that created the version, if any
+  /// @param mark identifies the input from which the version was computed
+  ///   ([OutputSourceMetadata#input]), if it is an output of an `--each` job
+  /// @param chunk the version's first chunk. Copies that share the version's data have the same
+  ///   chunk, until they are rewritten
   public record Source(
       VersionId version,
       ContentTag content,
@@ -141,7 +145,8 @@ public final class SourceRecords {
     return RecordChange.put(OF_JOB, job + TABLE + name, encode(List.of(table)));
   }
 
-  /// The table that a record of [#ofTable] names.
+  /// Returns the parameter table's name and version if this record was created by [#ofTable], and
+  /// otherwise empty.
   public static Optional<ObjectRef> table(StoredRecord record) {
     String[] parts = record.key().split("/", 4);
     return record.key().startsWith(parts[0] + TABLE)
@@ -178,9 +183,9 @@ public final class SourceRecords {
     return records(OF_JOB, job.value(), List.of(), sources);
   }
 
-  /// The records of a copy.
+  /// Returns the records that list a copy's sources.
   ///
-  /// @param format11 whether that format is in force
+  /// @param format11 whether the store has been upgraded to data format 11
   public static List<RecordChange> ofCopy(Source copy, List<Source> sources, boolean format11) {
     Id128 id = copy.version().value();
     return format11

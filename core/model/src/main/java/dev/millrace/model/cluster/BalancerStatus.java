@@ -3,12 +3,12 @@ package dev.millrace.model.cluster;
 import dev.millrace.model.NodeId;
 import java.util.Optional;
 
-/// The balancers of a cluster, as the leading master sees them.
+/// The balancers (job schedulers) of a cluster, as the leader sees them.
 ///
-/// @param primary runs the jobs; absent while no node holds the lease
-/// @param auxiliary takes over when the primary fails
-/// @param refusedCommands commands of former primaries that the catalog has refused
-/// @param refusedReports reports of workers that the present primary has refused
+/// @param primary the balancer that runs the jobs; absent while no node holds the lease
+/// @param auxiliary the standby balancer, which takes over when the primary fails
+/// @param refusedCommands the number of commands from former primaries that the catalog has refused
+/// @param refusedReports the number of worker reports that the current primary has refused
 public record BalancerStatus(
     Optional<Post> primary, Optional<Post> auxiliary, long refusedCommands, long refusedReports) {
   /// The node that currently acts as the primary or the auxiliary balancer.

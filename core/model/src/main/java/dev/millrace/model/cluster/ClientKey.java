@@ -4,10 +4,11 @@ import dev.millrace.base.Bytes;
 import dev.millrace.model.NodeId;
 import java.util.Set;
 
-/// The cluster's record of a client key, which programs use to connect to a gateway's control port.
+/// The cluster's record of a client key, which is the credential of an external program that
+/// connects to a gateway's control port over ZeroMQ.
 ///
-/// @param id the sender id in the programs' messages
-/// @param name need not be unique
+/// @param id the sender id in the program's messages
+/// @param name a label, which need not be unique
 /// @param publicKey the 32-byte CURVE public key
 public record ClientKey(NodeId id, String name, Set<ClientRight> rights, Bytes publicKey) {
   public ClientKey {

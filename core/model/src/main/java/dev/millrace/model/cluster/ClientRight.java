@@ -8,13 +8,14 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// What the holder of a [ClientKey] may do.
+/// What an external program may do with its [ClientKey], the credential for a gateway's ZeroMQ
+/// port.
 public enum ClientRight {
-  /// Fetch any file, except those of Millrace itself.
+  /// Read any file, except those in Millrace's system buckets.
   READ,
-  /// Store files in the same buckets.
+  /// Store files in any bucket except the system buckets.
   WRITE,
-  /// Run the tasks of the program that has the key's name.
+  /// Act as a worker, and run the tasks of jobs whose program has the same name as the key.
   WORK;
 
   /// Reads what [#names] writes.

@@ -42,7 +42,8 @@ public record ClusterStatus(
     return seat(node).filter(MasterStatus::leads).isPresent();
   }
 
-  /// The number of failure domains that are meant to keep data, lost ones included.
+  /// The number of failure domains (machines, racks or zones) with a storage node that isn't being
+  /// drained. Nodes that have stopped responding are included.
   public long domains() {
     return members().stream()
         .filter(member -> member.has(Role.STORAGE) && member.standing() == Standing.SERVING)

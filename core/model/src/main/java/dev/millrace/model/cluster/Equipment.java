@@ -9,23 +9,25 @@ import java.util.stream.Stream;
 /// A node's computing resources and capabilities, as the node reports them.
 ///
 /// @param memoryBytes the machine's memory, or 0 if unknown
-/// @param programs the hexadecimal digest of each instruction, by name
-/// @param sandbox whether each sandbox property holds; empty until the sandbox has been tested
+/// @param programs the hexadecimal digest of each built-in or plug-in program, by name
+/// @param sandbox the results of the self-test of the sandbox in which commands run, as named
+///   flags; empty until the sandbox has been tested. The constants and the `entryOf` methods give
+///   the special keys
 public record Equipment(
     int cores, long memoryBytes, Map<String, String> programs, Map<String, Boolean> sandbox) {
   /// The maximum number of programs that a node reports, so that the report fits in a control
   /// message.
   public static final int PROGRAMS = 256;
 
-  /// The entry of `sandbox` that says whether the self-test passed at the full level. Balancers of
-  /// release 0.5 know no other level.
+  /// The key in `sandbox` that says whether the self-test passed at the full isolation level.
+  /// Balancers of release 0.5 know no other level.
   public static final String COMPLETE = "complete";
 
   /// The only sandbox property that isn't required for running commands.
   public static final String PROCESSOR_LIMIT = "processor limit";
 
-  /// The entry of `sandbox` that says whether the node can run environments without namespaces,
-  /// which nodes before release 0.7 can't.
+  /// The key in `sandbox` that says whether the node can run stored software environments without
+  /// Linux namespaces, which nodes before release 0.7 can't.
   public static final String RELOCATION = "relocates environments";
 
   /// The equipment of a node that has not reported yet.

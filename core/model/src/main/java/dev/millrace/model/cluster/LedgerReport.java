@@ -2,7 +2,8 @@ package dev.millrace.model.cluster;
 
 import java.util.List;
 
-/// The redundancy ledger, with the problems that its counts and the state of the disks reveal.
+/// A store's redundancy report: the counts of file versions that are lost or short of copies (the
+/// ledger), with the problems that these counts and the state of the disks reveal.
 public record LedgerReport(Redundancy redundancy, List<Problem> problems) {
   public LedgerReport {
     problems = List.copyOf(problems);

@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
 ///
 /// @param byBrief the machine name for each node's short id
 public record MachineNames(Map<String, String> byBrief) {
-  /// The file in a home that stores the names, in the format of [#text].
+  /// The file in a node's data directory that stores the names, in the format of [#text].
   public static final String FILE = "machines";
 
   private static final Pattern NODE = Pattern.compile("\\b(?:node|master|worker) ([0-9a-f]{8})\\b");

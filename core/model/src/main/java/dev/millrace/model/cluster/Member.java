@@ -8,10 +8,12 @@ import java.util.Set;
 
 /// A node's entry in the cluster map.
 ///
-/// @param curveKey the node's long-lived 32-byte public key
+/// @param curveKey the node's long-lived 32-byte public key for ZeroMQ's CURVE encryption
 /// @param labels `zone`, `rack` and `machine` define the failure domain. Other labels are
 ///   informational
 /// @param generation increases by one each time the node starts
+/// @param standing whether the node is in normal service, or is being drained of its data
+/// @param liveness whether the leader is hearing from the node
 /// @param tlsKey the DER-encoded public key that all the node's certificates share, or empty if
 ///   unknown
 @SuppressWarnings("InlineMeSuggester") // the deprecated constructors stay for good

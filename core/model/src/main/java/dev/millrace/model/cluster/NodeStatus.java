@@ -7,9 +7,10 @@ import java.util.List;
 ///
 /// @param pid the node's process id on its machine, or 0 if unknown
 /// @param version the Millrace version, or empty if unknown
-/// @param format the highest feature format that the node supports, or 0 if unknown
-/// @param usage the node's latest report, which is at most a few seconds old while its liveness is
-///   `OPEN`
+/// @param format the newest version of the stored data format that the node supports, or 0 if
+///   unknown
+/// @param usage the node's latest report, which is at most a few seconds old while the node is
+///   responding
 @SuppressWarnings("InlineMeSuggester") // the deprecated constructors stay for good
 public record NodeStatus(
     Member member,
@@ -37,7 +38,8 @@ public record NodeStatus(
     }
   }
 
-  /// The foreign workers that the cluster can reach through this node.
+  /// The external programs that are connected to this node as workers. Empty if the node is lost,
+  /// because the cluster can't reach them then.
   public List<ClientUsage.Foreign> foreignWorkers() {
     return member.liveness() == Liveness.LOST ? List.of() : usage.clients().workers();
   }

@@ -10,7 +10,8 @@ import java.util.Set;
 ///
 /// @param unreachable for each affected node, the non-empty set of nodes that it can't connect to
 /// @param crawling the nodes whose network links are so slow that writers on other nodes avoid them
-/// @param hung the nodes whose home disks hang, which all writers avoid
+/// @param hung the nodes whose data directory is on a disk that has stopped responding. All writers
+///   avoid them
 public record Partitions(
     Map<NodeId, Set<NodeId>> unreachable, Set<NodeId> crawling, Set<NodeId> hung) {
   public static final Partitions NONE = new Partitions(Map.of(), Set.of(), Set.of());
@@ -25,7 +26,7 @@ public record Partitions(
     return !unreachable.isEmpty() || !crawling.isEmpty() || !hung.isEmpty();
   }
 
-  /// The nodes that this one can't reach.
+  /// Returns the nodes that `node` can't reach.
   public Set<NodeId> of(NodeId node) {
     return unreachable.getOrDefault(node, Set.of());
   }
@@ -39,7 +40,7 @@ public record Partitions(
   /// Whether no other member can reach a node, which means that the node's own network link is at
   /// fault. With only one other member, there is no way to tell whose link has failed.
   ///
-  /// @param open all members whose liveness is `OPEN`
+  /// @param open all members that the leader is hearing from
   public boolean isolates(NodeId node, List<NodeId> open) {
     return open.size() > 2
         && open.stream().allMatch(other -> other.equals(node) || of(other).contains(node));

@@ -4,7 +4,8 @@ import dev.millrace.base.Check;
 import java.util.List;
 import java.util.Locale;
 
-/// The processes that a monitor supervises.
+/// The node processes that a monitor supervises. A monitor is a supervisor process that restarts
+/// one machine's nodes.
 ///
 /// @param pid the monitor's process id, or 0 if unknown
 public record ProcessTable(long pid, List<Entry> processes) {
@@ -19,8 +20,9 @@ public record ProcessTable(long pid, List<Entry> processes) {
     Check.that(processes.size() <= MOST_PROCESSES, "%d processes", processes.size());
   }
 
-  /// The node process of one home.
+  /// One supervised node process.
   ///
+  /// @param home the node's data directory
   /// @param pid 0 if no process is running
   /// @param restarts the number of restarts since the monitor started
   /// @param note how the process last ended, or empty

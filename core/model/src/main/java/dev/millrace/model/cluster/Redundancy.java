@@ -2,11 +2,11 @@ package dev.millrace.model.cluster;
 
 import java.time.Duration;
 
-/// The redundancy ledger, which counts versions by how many verified copies they have.
+/// The redundancy ledger, which counts file versions by how many verified copies they have.
 ///
 /// @param lost versions with a chunk that has no copy
-/// @param atRisk versions that one more domain failure would lose, although their policy should
-///   tolerate it
+/// @param atRisk versions that would be lost if one more failure domain (machine, rack or zone)
+///   failed, although their storage policy should tolerate that
 /// @param belowTarget versions with fewer copies than their policy requires
 /// @param counting true until every node that is not lost has been counted. An incomplete count is
 ///   not considered healthy

@@ -7,15 +7,15 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/// What a node does. One process holds any set of roles.
+/// A role of a cluster node. A node can have any combination of roles.
 public enum Role {
-  /// Votes in the catalog's Raft group, or is about to.
+  /// Keeps a copy of the catalog and votes in its Raft group, or is about to.
   MASTER,
-  /// Holds volumes.
+  /// Stores file data, in volumes.
   STORAGE,
   /// Serves the API.
   GATEWAY,
-  /// May place the tasks of jobs.
+  /// May become the job scheduler, which assigns tasks to workers.
   BALANCER,
   /// May run the tasks of jobs.
   WORKER;

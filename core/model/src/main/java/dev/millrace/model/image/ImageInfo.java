@@ -23,7 +23,8 @@ public record ImageInfo(
   private static final String DIGESTS = "millrace-image-digests";
   private static final String REFERENCES = "millrace-image-references";
 
-  /// Together, these keep the metadata below its limit of 2 KiB.
+  /// The limit on the total length of the digests. Together with the limit on references, it keeps
+  /// the metadata below 2 KiB.
   private static final int MAX_DIGEST_CHARS = 450;
 
   private static final int MAX_REFERENCE_CHARS = 1350;

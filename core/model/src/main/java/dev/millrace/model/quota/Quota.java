@@ -44,8 +44,8 @@ public record Quota(
         .or(() -> refused(failure.text()));
   }
 
-  /// Parses a refusal from an earlier release, which has no details. The bytes are rounded up,
-  /// because the message has only three digits.
+  /// Parses the message of a quota error from an earlier release, which has no structured details.
+  /// The size is increased by 1%, because the message rounds it to three digits.
   public static Optional<StorageUse> refused(String message) {
     Matcher refusal = REFUSAL.matcher(message);
     if (!refusal.lookingAt()) {
@@ -58,10 +58,12 @@ public record Quota(
             refusal.group(2) == null ? 0 : Long.parseLong(refusal.group(2))));
   }
 
+  /// Returns the scope of the account that created the bucket, if there is one.
   public Optional<QuotaScope> maker() {
     return accountId.isEmpty() ? Optional.empty() : Optional.of(QuotaScope.ofAccount(accountId));
   }
 
+  /// Whether any limit is set.
   public boolean limits() {
     return bytes.isPresent() || files.isPresent();
   }

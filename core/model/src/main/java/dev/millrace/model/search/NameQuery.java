@@ -30,10 +30,11 @@ public final class NameQuery {
   private final List<String> words = new ArrayList<>();
   private final List<Glob> patterns = new ArrayList<>();
 
-  /// The whole text as one pattern, such as `plate 1*.tif`.
+  /// The whole query as one pattern, if it has both wildcards and spaces, such as `plate 1*.tif`.
   private final Optional<Glob> spaced;
 
-  /// The end of a pattern, such as `.pdf`, which rules out most names cheaply.
+  /// The literal end of a single-term pattern, such as `.pdf` for `*.pdf`. Every matching name
+  /// contains it, so it rules out most names cheaply.
   private final String inEveryName;
 
   /// Fails with INVALID_ARGUMENT for a text that is too long. An empty text matches everything.
@@ -64,8 +65,8 @@ public final class NameQuery {
     var folded = new StringBuilder();
     Normalizer.normalize(text, Normalizer.Form.NFKD)
         .codePoints()
-        // Only this block's accents are removed. Marks in other blocks are vowels, or change the
-        // letter.
+        // Remove only the combining diacritical marks (U+0300 to U+036F). Marks in other Unicode
+        // blocks are vowels, or change the letter.
         .filter(c -> c < 0x300 || c > 0x36f)
         .forEach(c -> folded.append(plain(Character.toLowerCase(Character.toUpperCase(c)))));
     return Normalizer.normalize(folded, Normalizer.Form.NFC);
@@ -115,7 +116,7 @@ public final class NameQuery {
 
   /// Whether a file or a folder matches.
   ///
-  /// @param path begins below the folder that is searched
+  /// @param path the path relative to the folder that is searched
   public boolean matches(String path) {
     int end = path.endsWith("/") ? path.length() - 1 : path.length();
     String name = fold(path.substring(path.lastIndexOf('/', end - 1) + 1, end));
@@ -182,8 +183,9 @@ public final class NameQuery {
     return true;
   }
 
-  /// Whether a separator between digits is significant, as in `1.5` and `1-12`, but not in
-  /// `2026-03`.
+  /// Whether the character at `at` is a separator between digits that must not be ignored. A dot or
+  /// comma always is, as in `1.5`. Any other separator is ignored only if it has at least two
+  /// digits on each side: it matters in `1-12`, but not in `2026-03`.
   private static boolean dividesNumbers(String text, int at) {
     return isDigit(text, at - 1)
         && isDigit(text, at + 1)

@@ -3,10 +3,11 @@ package dev.millrace.model.task;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
 
-/// Identifies a task attempt. The balancer that orders an attempt gives it a number that is unique
-/// across all of that balancer's jobs.
+/// Identifies one attempt to run a task. The balancer (job scheduler) that starts an attempt gives
+/// it a number that is unique across all of that balancer's jobs.
 ///
-/// @param epoch the balancer's epoch, or 0 on a standalone node
+/// @param epoch the balancer's epoch, which increases whenever another balancer takes over, or 0 on
+///   a standalone node
 public record AttemptId(long epoch, long number) {
   /// Reads what [#toString] writes.
   ///

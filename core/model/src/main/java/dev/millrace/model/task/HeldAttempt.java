@@ -5,10 +5,11 @@ import dev.millrace.model.TaskId;
 import dev.millrace.model.TaskResult;
 import java.util.Optional;
 
-/// An attempt that a worker is running, or whose result it still holds because no balancer has
-/// released it.
+/// A task attempt that a worker is running, or whose result it still holds because no balancer (job
+/// scheduler) has told it to release the result.
 ///
-/// @param inputOffset the offset of the task's piece in its stage's input
+/// @param inputOffset the offset of the task's piece, which is the part of its stage's input that
+///   it processes
 /// @param inputBytes the length of the piece
 /// @param result absent while the attempt is running
 public record HeldAttempt(

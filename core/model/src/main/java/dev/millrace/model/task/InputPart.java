@@ -5,13 +5,14 @@ import dev.millrace.model.ObjectRef;
 import dev.millrace.model.Stored;
 import java.util.Optional;
 
-/// The range of one input that a task processes.
+/// The range of one input file that a task processes.
 ///
 /// @param input the input's index in the job, starting at 0
 /// @param label the name under which the input appears in results
 /// @param version the input's exact version
-/// @param stored the location and key of the content. If it is absent, the worker asks the catalog,
-///   so that an order with thousands of small inputs doesn't carry their inline content
+/// @param stored the location and encryption key of the content. If it is absent, the worker asks
+///   the catalog. This keeps a task order with thousands of small inputs from carrying their
+///   contents, which the catalog stores inline
 /// @param offset the start of the range within the input
 /// @param lengthBytes the length of the range, which is 0 for an empty input
 public record InputPart(

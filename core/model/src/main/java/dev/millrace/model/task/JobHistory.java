@@ -65,8 +65,8 @@ public record JobHistory(List<TaskAttempt> attempts, List<NodeWork> nodes, Resou
     return nodes.stream().mapToInt(NodeWork::attempts).sum();
   }
 
-  /// Returns the history for a retried job. `BLAMED` attempts become `LOST`, so they no longer
-  /// count against their tasks.
+  /// Returns the history for a retried job. Attempts that were suspected of crashing their worker
+  /// (`BLAMED`) become `LOST`, so they no longer count against their tasks.
   public JobHistory forgiven() {
     return new JobHistory(
         attempts.stream()

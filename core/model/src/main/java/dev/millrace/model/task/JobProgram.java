@@ -11,8 +11,8 @@ import java.util.Optional;
 /// @param digest the program's digest, which prevents a worker with a different version of the
 ///   program from running it
 /// @param inputs the number of inputs in the job
-/// @param imageArchitecture present if the job's environment is a container image. The balancer
-///   uses it for placement, and doesn't send it to workers
+/// @param imageArchitecture present if the job runs in a container image. The scheduler uses it to
+///   choose workers, and doesn't send it to them
 public record JobProgram(
     JobId job,
     Program program,

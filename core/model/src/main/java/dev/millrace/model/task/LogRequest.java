@@ -6,7 +6,8 @@ import java.util.Map;
 ///
 /// @param maxBytes the limit for each task. If there is more output, its end is returned
 /// @param offsets how many bytes of each attempt's log the reader already has
-/// @param stdout whether to read a step's standard output instead of its standard error
+/// @param stdout whether to read the standard output of a workflow step instead of its standard
+///   error
 public record LogRequest(int maxBytes, Map<AttemptId, Long> offsets, boolean stdout) {
   public static final LogRequest NONE = new LogRequest(0, Map.of());
 

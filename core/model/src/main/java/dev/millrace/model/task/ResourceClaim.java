@@ -3,11 +3,13 @@ package dev.millrace.model.task;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// The resources that one attempt has reserved or is waiting for.
+/// The memory and cores that one task attempt has reserved on its machine, or is waiting for.
 ///
 /// Claims are granted in order of arrival. A claim may overtake an earlier one only if that can't
 /// delay it: the earlier claim must still fit alongside all claims that have overtaken it. Small
-/// commands can therefore use leftover resources, and a large command never starves.
+/// commands can therefore use leftover resources, and a large command never starves. For example,
+/// on a machine with 10 GiB of which 6 GiB are in use, a claim for 8 GiB must wait. A later claim
+/// for 2 GiB may overtake it, but one for 3 GiB may not.
 ///
 /// @param arrival higher for later claims
 public record ResourceClaim(long arrival, Resources demand, boolean granted) {

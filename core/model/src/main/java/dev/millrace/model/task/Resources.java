@@ -25,8 +25,8 @@ public record Resources(long memoryBytes, int milliCores) {
   }
 
   /// Whether this capacity is enough to run these commands at the same time. Commands that need at
-  /// most one core are time-sliced in the slots, so cores are counted only if some command needs
-  /// more than one.
+  /// most one core take turns on the worker's task slots, so cores are counted only if some command
+  /// needs more than one.
   public boolean holdsAll(List<Resources> demands) {
     return demands.stream().mapToLong(Resources::memoryBytes).sum() <= memoryBytes
         && (demands.stream().allMatch(demand -> demand.milliCores <= ONE_CORE)

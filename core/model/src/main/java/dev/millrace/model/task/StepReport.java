@@ -10,8 +10,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// What the command of a step did, as its worker reports it. The keys are in the job's output
-/// bucket, and none occurs twice.
+/// The exit status, output and file changes of a workflow step, as its worker reports them. A step
+/// is one command that runs in a container with stored folders mounted into it. The keys are in the
+/// job's output bucket, and none occurs twice.
 ///
 /// @param stdout absent if the stream is empty. Its key is ignored
 /// @param stderr like `stdout`

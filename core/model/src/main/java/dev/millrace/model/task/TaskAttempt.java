@@ -6,15 +6,17 @@ import dev.millrace.model.NodeWork;
 import dev.millrace.model.TaskId;
 
 /// The record of one task attempt, for display: where and when it ran, why it started, and how it
-/// ended.
+/// ended. A task processes one piece of its stage's input, and the balancer (job scheduler) starts
+/// each attempt on a worker.
 ///
 /// @param index the position among all the job's attempts in order of start time, starting at 0
 /// @param inputOffset the offset of the task's piece in its stage's input
-/// @param slot the worker's slot, starting at 1, or [#NO_SLOT] until the worker has reported one
+/// @param slot which of the worker's task slots it runs in, starting at 1, or [#NO_SLOT] until the
+///   worker has reported one
 /// @param local whether the node stores the piece
 /// @param startedMillis according to the balancer's clock
-/// @param elapsedMillis the time from the order to the attempt's end, or to the latest report about
-///   it
+/// @param elapsedMillis the time from the start of the attempt to its end, or to the latest report
+///   about it
 /// @param detail the start of the message with which the attempt ended, or empty
 public record TaskAttempt(
     int index,
@@ -51,7 +53,8 @@ public record TaskAttempt(
     ADOPTED,
     /// The job resumed from its recorded tasks, and an earlier attempt had left no result.
     RESUMED,
-    /// The attempt verifies a volunteer's result.
+    /// The attempt verifies the result of a volunteer (a PC outside the cluster) by computing it
+    /// again.
     CHECK
   }
 

@@ -77,7 +77,8 @@ public record TaskLog(long offset, Bytes bytes, NavigableMap<Long, String> input
     return offset + bytes.length();
   }
 
-  /// The input for which the byte at a position was written, or empty if that is unknown.
+  /// Returns the input that was being processed when the byte at `position` was written, or an
+  /// empty string if that is unknown.
   public String inputAt(long position) {
     Map.Entry<Long, String> input = inputs.floorEntry(position);
     return input == null ? "" : input.getValue();

@@ -6,7 +6,8 @@ import dev.millrace.model.VersionWriteSpec;
 import java.util.List;
 import java.util.Optional;
 
-/// The order that asks a worker to run one attempt of a task.
+/// The message with which the balancer (job scheduler) asks a worker to run one attempt of a task.
+/// A task processes one *piece* of the input of a job stage.
 ///
 /// @param attempt identifies the attempt in cancellations and reports
 /// @param job the job's program and options
@@ -20,7 +21,8 @@ import java.util.Optional;
 ///   prefix
 /// @param mostBytes the maximum number of bytes that the task may write
 /// @param last whether this task's output is the last part of the result
-/// @param reduction present if the task computes the result from the states of all pieces
+/// @param reduction present if the task computes the result by combining the partial results
+///   (states) of all pieces
 /// @param keys the keys for the data that the task reads and writes, encrypted for its worker;
 ///   empty on a single machine
 public record TaskOrder(

@@ -7,18 +7,18 @@ import dev.millrace.model.TaskId;
 import dev.millrace.model.TaskResult;
 import java.util.Map;
 
-/// A worker's report to the balancer about an attempt.
+/// A worker's report to the balancer (job scheduler) about one attempt to run a task.
 public sealed interface TaskReport {
   AttemptId attempt();
 
-  /// What the attempt has used, if this report ends it.
+  /// The resources that the attempt used. Only a final report has them.
   default ResourceUsage usage() {
     return ResourceUsage.NONE;
   }
 
-  /// The attempt no longer needs a slot and will end soon, so another task may start. This is sent
-  /// at most once, before the final report. If it is not sent, the attempt keeps its place until it
-  /// ends.
+  /// The attempt has finished computing and will end soon, so another task may start in its worker
+  /// slot. This is sent at most once, before the final report. If it is not sent, the attempt
+  /// counts against the worker's limit of started tasks until it ends.
   record LeftSlot(AttemptId attempt) implements TaskReport {}
 
   /// The attempt has ended, and what it wrote is durable.

@@ -1,6 +1,8 @@
 package dev.millrace.model.task;
 
-/// A volunteer's record of correct and incorrect results, which is stored in the catalog.
+/// The track record of a volunteer, which is a PC outside the cluster that runs tasks. Its results
+/// are verified by computing the same piece of input a second time. The record is stored in the
+/// catalog.
 ///
 /// @param agreed the number of pieces that were verified as correct
 /// @param unchecked the number of pieces that were accepted without verification

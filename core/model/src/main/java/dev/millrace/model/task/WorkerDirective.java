@@ -4,8 +4,8 @@ import dev.millrace.model.JobId;
 import dev.millrace.model.NodeId;
 import java.util.List;
 
-/// An instruction from the balancer to one worker. There is one type for each state-changing method
-/// of the worker's interface.
+/// A message from the balancer (job scheduler) to one worker. There is one type for each
+/// state-changing method of the worker's interface.
 public sealed interface WorkerDirective {
   NodeId worker();
 
@@ -13,12 +13,15 @@ public sealed interface WorkerDirective {
 
   record Cancel(NodeId worker, AttemptId attempt) implements WorkerDirective {}
 
+  /// Tells the worker to forget these results but keep their chunks, because the results may be
+  /// recorded in the catalog.
   record Release(NodeId worker, List<AttemptId> attempts) implements WorkerDirective {
     public Release {
       attempts = List.copyOf(attempts);
     }
   }
 
+  /// Tells the worker to forget this result and free its chunks.
   record Discard(NodeId worker, AttemptId attempt) implements WorkerDirective {}
 
   record EndJob(NodeId worker, JobId job) implements WorkerDirective {}

@@ -7,20 +7,23 @@ import dev.millrace.model.VolunteerId;
 import dev.millrace.model.cluster.Equipment;
 import java.util.Optional;
 
-/// A worker's capacity and capabilities, which it advertises to the balancer.
+/// A worker's capacity and capabilities, which it advertises to the balancer (job scheduler). A
+/// *foreign* worker isn't a cluster member, but an external program or volunteer PC that is
+/// connected through a gateway.
 ///
 /// @param node identifies the worker, here and in its results
 /// @param host the member that reads and writes data for the worker: its own node, or the gateway
 ///   for a foreign worker
 /// @param slots how many tasks can compute at once
-/// @param maxStartedTasks how many tasks may have started without having left their slot. Tasks
-///   beyond `slots` are time-sliced with the others. A worker with 0 places gets no new tasks, but
-///   finishes those that it has
+/// @param maxStartedTasks the limit on started tasks that still need a slot. Tasks beyond `slots`
+///   are time-sliced with the others. A worker with 0 places gets no new tasks, but finishes those
+///   that it has
+/// @param equipment the worker's instructions and sandbox capabilities
 /// @param scratchBytes the free space on the disk to which its programs write
 /// @param volunteer present if a volunteer computes the tasks
 /// @param capacity the total resources that commands on its machine may reserve
 /// @param firstEpoch the epoch of the first balancer that the host's process served, or 0 if
-///   unknown
+///   unknown. Each new primary balancer has a higher epoch
 public record WorkerOffer(
     NodeId node,
     NodeId host,
@@ -47,6 +50,7 @@ public record WorkerOffer(
         scratchBytes);
   }
 
+  /// Whether the worker is an external program or a volunteer that is connected through a gateway.
   public boolean foreign() {
     return !node.equals(host);
   }
@@ -57,9 +61,9 @@ public record WorkerOffer(
     return !foreign() && equipment.equals(Equipment.UNKNOWN);
   }
 
-  /// Whether the worker has what the tasks of a job need: the same version of the instruction, or
-  /// for a command a permitted sandbox, free space and enough capacity. Free places don't matter
-  /// here.
+  /// Whether the worker can run the tasks of a job. An instruction needs the same version of the
+  /// instruction on the worker. A shell command needs a permitted sandbox, free space and enough
+  /// capacity. The worker's current load isn't considered.
   public boolean canRun(JobProgram job) {
     if (volunteer.isPresent()
         && !(job.options().volunteers().wanted() && job.program() instanceof Program.Instruction)) {
@@ -89,6 +93,8 @@ public record WorkerOffer(
                 .isPresent());
   }
 
+  /// Whether the program can run without Linux namespaces: either it uses no stored environment, or
+  /// the worker supports relocating environments.
   private boolean canRelocateFor(Program program) {
     return program.settings().environmentArchive().isEmpty()
         || equipment.sandbox().getOrDefault(Equipment.RELOCATION, false);
@@ -118,7 +124,7 @@ public record WorkerOffer(
     return !foreign() && firstEpoch > 0 && firstEpoch <= attempt.epoch();
   }
 
-  /// The offer of the same worker while its node is drained.
+  /// Returns an offer that accepts no new tasks, for a worker whose node is being drained.
   public WorkerOffer withoutPlaces() {
     return new WorkerOffer(
         node, host, slots, 0, equipment, scratchBytes, volunteer, capacity, firstEpoch);

@@ -12,14 +12,16 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// Parses the options of an instruction, and recognises the other options of the standard tool that
-/// it replaces. It follows the POSIX utility syntax with GNU long options: short options can be
-/// combined in one word, the last of them can have an attached value, and long names can be
-/// abbreviated. Immutable.
+/// Parses the options of an instruction (a built-in program such as `grep`). It also recognises the
+/// options that only the real tool has, which are called *lacking*, so that the error message can
+/// suggest running that tool. It follows the POSIX utility syntax with GNU long options: short
+/// options can be combined in one word, the last of them can have an attached value, and long names
+/// can be abbreviated. Immutable.
 public final class KnownOptions {
   /// The reason in [Word.Unknown] for a word that is not an option.
   public static final String NOT_KNOWN = "not known";
 
+  /// The key for an option that is written as a bare number, as in `head -5`.
   private static final String NUMBER = "#";
 
   private enum ValueMode {
@@ -53,12 +55,12 @@ public final class KnownOptions {
     }
   }
 
-  /// @param typed with its hyphens
+  /// @param typed the option as a user types it, with its hyphens
   private void put(String typed, KnownOption option) {
     known.put(typed.replaceFirst("^--?", ""), option);
   }
 
-  /// Adds an entry of the table of tools.
+  /// Adds one option, written in the notation of `ToolTable`.
   private void add(String entry, boolean lacking, Map<String, Option> declared) {
     ValueMode valueMode =
         entry.endsWith("=")
@@ -178,7 +180,8 @@ public final class KnownOptions {
     return new TreeSet<>(byOption.values());
   }
 
-  /// The option with its value.
+  /// Returns the option with `value` set. It is marked as lacking if only the real tool supports
+  /// that value.
   public GivenOption withValue(GivenOption given, String value) {
     return given.with(value, given.lacking() || lacks(given.option().name(), value));
   }

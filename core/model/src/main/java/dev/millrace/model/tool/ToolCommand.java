@@ -5,7 +5,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/// Builds the `millrace run` options that run a standard tool instead of an instruction.
+/// Builds the `millrace run` options that run a standard tool, such as GNU `grep`, as a shell
+/// command instead of Millrace's built-in equivalent (an instruction).
 public final class ToolCommand {
   private static final List<String> DIGESTS = List.of("md5", "sha256");
 

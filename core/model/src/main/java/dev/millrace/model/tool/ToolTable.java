@@ -2,9 +2,9 @@ package dev.millrace.model.tool;
 
 import java.util.Map;
 
-/// The options of the standard tools (GNU coreutils 9 and grep 3) that the corresponding
-/// instructions don't declare. Options before the `|` are accepted anyway, and options after it are
-/// unsupported.
+/// The options of the standard tools (GNU coreutils 9 and grep 3) that Millrace's built-in
+/// equivalents (instructions) don't declare. In each list, options before the `|` are accepted
+/// anyway, and options after it are unsupported.
 ///
 /// Each option is written as `LETTER,LONG-NAME`, and either part may be missing. A trailing `=`
 /// means that it takes a value, and `?` that its long form may have a value attached. `#` stands

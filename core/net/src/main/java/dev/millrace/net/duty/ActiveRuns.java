@@ -7,10 +7,13 @@ import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.Map;
 
-/// Tracks the task runs in progress, and finds those that hang. Thread-safe.
+/// Tracks the runs of duties (recurring background tasks) that are in progress, and finds those
+/// that have stopped making progress. A run's *subject* is the item that it works on, such as a
+/// rule or a disk. Thread-safe.
 final class ActiveRuns {
-  /// Some background task starts every few seconds, so a longer gap means that the process was
-  /// suspended. That time doesn't count towards a run's timeout.
+  /// The longest interval between two calls that counts in full. Some background task starts every
+  /// few seconds, so a longer gap means that the process was suspended, and the excess doesn't
+  /// count towards a run's timeout.
   private static final Duration MAX_GAP = Duration.ofSeconds(15);
 
   private record Active(Duty duty, String subject, long progressNanos) {}
@@ -44,7 +47,8 @@ final class ActiveRuns {
     return run;
   }
 
-  /// The tasks that have made no progress within their timeout, each with an affected subject.
+  /// Returns the duties that have made no progress within their timeout, each mapped to the subject
+  /// of a stalled run.
   synchronized Map<Duty, String> overdue() {
     long now = advance();
     Map<Duty, String> overdue = new EnumMap<>(Duty.class);
@@ -56,6 +60,8 @@ final class ActiveRuns {
     return overdue;
   }
 
+  /// Advances `awakeNanos`, a clock that excludes the time for which the process was suspended, and
+  /// returns it. Also records the progress that runs have reported since the last call.
   @GuardedBy("this")
   private long advance() {
     long clockNanos = clock.nanoTime();

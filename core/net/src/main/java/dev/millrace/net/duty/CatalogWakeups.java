@@ -4,15 +4,17 @@ import dev.millrace.net.Registration;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/// Wakes the tasks that wait for a catalog change. Thread-safe.
+/// Wakes the background tasks that are waiting for a change in the catalog (the metadata database),
+/// so that they don't have to poll it. Thread-safe.
 public final class CatalogWakeups {
   private final CopyOnWriteArrayList<Wakeup> listeners = new CopyOnWriteArrayList<>();
   private final AtomicInteger sources = new AtomicInteger();
 
   CatalogWakeups() {}
 
-  /// Promises to call [#signal] after every change, until the result is closed. Without such a
-  /// promise, as on a gateway that has no catalog replica, the tasks keep polling.
+  /// Registers a source of signals. The caller promises to call [#signal] after every catalog
+  /// change, until it closes the returned registration. Without a source, as on a gateway that has
+  /// no catalog replica, the tasks keep polling.
   public Registration enable() {
     sources.incrementAndGet();
     return () -> {

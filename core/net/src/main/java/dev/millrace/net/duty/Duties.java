@@ -23,12 +23,16 @@ import java.util.function.Supplier;
 /// Runs the duties (recurring background tasks) of one node, each on its own thread, and records
 /// their outcomes. Thread-safe. See decisions 129 and 233.
 ///
+/// A duty's *step* is the code that runs once per period. Some duties have a separate step for each
+/// *subject*, such as each rule or each disk.
+///
 /// A step reports a failure by throwing, or through [DutyRun]. It is then retried within a minute,
 /// regardless of its period. UNSUPPORTED doesn't count as a failure, because such a step is waiting
 /// for an upgrade to finish.
 public final class Duties {
 
-  /// A gateway that is not preferred runs a duty once in this many periods.
+  /// A duty that needs only one gateway runs on the preferred one. The other gateways run it once
+  /// in this many periods, in case the preferred gateway can't.
   private static final int STANDBY_PERIODS = 60;
 
   private final Clock clock;
@@ -71,16 +75,17 @@ public final class Duties {
     this.preferred = preferred;
   }
 
-  /// Returns a view that checks the catalog to see whether the store is paused. Duties that are
-  /// suspended during a pause can be run only through such a view.
+  /// Returns a view that checks the catalog to see whether the store is paused, as it is after a
+  /// restore from a backup. Duties that must wait during a pause can be run only through such a
+  /// view.
   public Duties over(Catalog store) {
     return new Duties(clock, states, catalogWakeups, Optional.of(store), preferred);
   }
 
   /// Returns a view of these duties for a gateway of a cluster.
   ///
-  /// @param first whether this is the preferred gateway for [DutyScope#ONE_GATEWAY] duties. A wrong
-  ///   value only costs time
+  /// @param first tests whether this is the preferred gateway for [DutyScope#ONE_GATEWAY] duties. A
+  ///   wrong result may delay or repeat work, but does no harm
   public Duties preferredWhile(BooleanSupplier first) {
     return new Duties(clock, states, catalogWakeups, catalog, first);
   }
@@ -100,7 +105,8 @@ public final class Duties {
     return new Loop(duty).start(loop -> run(duty, "", step, loop::isClosed));
   }
 
-  /// Like [#start], for a step that finishes all its work and gets more only from a catalog change.
+  /// Like [#start], for a step that completes all pending work in one run. New work can only come
+  /// from a catalog change, so the duty sleeps until there is one.
   public Registration startOnCatalogChange(Duty duty, Runnable step) {
     return start(
         duty,
@@ -164,7 +170,8 @@ public final class Duties {
   private void runAlone(Duty duty, String subject, Runnable step, BooleanSupplier closed) {
     if (states.claim(duty, subject)) {
       try {
-        // Closing interrupts the subject's previous step, and so frees the claim for this one.
+        // Check after claiming the subject. Closing the duty interrupts the subject's previous
+        // step, which releases its claim, and no new step may start then.
         if (!closed.getAsBoolean()) {
           run(duty, subject, step, closed);
         }
@@ -264,7 +271,7 @@ public final class Duties {
               event);
           event = !isClosed() && isOwnTurn(count) ? awaitedEvent(turn.get()) : Optional.empty();
         } catch (InterruptedException _) {
-          // Only a close ends the duty.
+          // Ignore the interrupt. The loop ends only when the duty has been closed.
         } catch (RuntimeException | Error e) {
           if (!isClosed()) {
             fail(duty, "", e);
@@ -282,7 +289,8 @@ public final class Duties {
           : run.wakeup();
     }
 
-    /// Returns when the pause is over and the event, if any, has happened or timed out.
+    /// Sleeps for at least `pause`. If there is an `event`, also waits until it is signalled or its
+    /// fallback timeout expires.
     private void sleep(Duration pause, Optional<Wakeup> event) throws InterruptedException {
       long startNanos = Clock.system().nanoTime();
       if (event.isPresent()) {

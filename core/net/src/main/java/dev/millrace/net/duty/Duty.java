@@ -27,8 +27,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 
-/// All background tasks. The table in `docs/design/background-tasks.md` is generated from this
-/// enum.
+/// All duties, which are a node's recurring background tasks. Each constant gives the nodes on
+/// which the duty runs ([DutyScope]), its period, a description, and any traits. [Duties] runs
+/// them. The table in `docs/design/background-tasks.md` is generated from this enum.
 public enum Duty {
   CATALOG_COPY(
       LEADER, ofSeconds(1), "copies the catalog into the volumes when that is due", LONG_STEPS),
@@ -65,7 +66,8 @@ public enum Duty {
   RESOURCE_HISTORY(NODE, ofSeconds(10), "samples CPU, memory, disk and network use"),
   COMPACTION(NODE, ofMinutes(2), "removes garbage from volumes", LONG_STEPS, CALLS_DISKS),
 
-  /// Garbage is freed after its grace period, on the second or third run.
+  /// The period is half of the grace period for deleted data, so a chunk is freed on the second or
+  /// third run after its file was deleted.
   MACHINE_GARBAGE(MACHINE, garbageGrace().dividedBy(2), "frees the chunks of deleted files"),
   MACHINE_LEDGER(MACHINE, ofSeconds(5), "counts lost and damaged files"),
   MACHINE_SCRUB(MACHINE, ofMinutes(10), "verifies the volumes that are due", CALLS_DISKS),
@@ -73,8 +75,8 @@ public enum Duty {
 
   NODES(CLUSTER_LEADER, ofMillis(100), "decides which nodes are alive"),
   REGISTRY(CLUSTER_LEADER, ofSeconds(1), "settles a change of members whose answer was lost"),
-  /// The version is repeated because subscribers may miss a message. The repetition also shows them
-  /// that they are connected.
+  /// The map version is announced repeatedly because subscribers may miss a message. The repetition
+  /// also shows them that they are connected.
   MAP_VERSION(CLUSTER_LEADER, ofSeconds(2), "announces the version of the cluster map"),
   INVENTORIES(CLUSTER_LEADER, ofMillis(250), "asks the storage nodes what they hold"),
   CENSUS(CLUSTER_LEADER, ofMillis(500), "compares their chunks with the catalog", LONG_STEPS),
@@ -114,8 +116,8 @@ public enum Duty {
   DISK_PROBE(CLUSTER_NODE, ofSeconds(2), "times a sync in the home", CALLS_DISKS),
   TOKEN_KEYS(CLUSTER_NODE, ofSeconds(30), "fetches the keys of chunk tokens in advance"),
   DISK_USAGE(CLUSTER_NODE, ofSeconds(1), "measures the disks", CALLS_DISKS),
-  /// Runs often, because the copies on a node that was offline for a long time count only after a
-  /// scrub.
+  /// Runs often, because after a node has been offline for a long time, its copies count towards
+  /// redundancy only once they have been verified.
   SCRUB(CLUSTER_NODE, ofSeconds(5), "verifies the volumes that are due", CALLS_DISKS),
   SUSPECT_VOLUMES(CLUSTER_NODE, ofSeconds(1), "verifies volumes after a bad read", CALLS_DISKS),
   PART_CACHE(CLUSTER_NODE, ofMillis(200), "caches the parts of popular files", CALLS_DISKS);

@@ -3,7 +3,8 @@ package dev.millrace.net.duty;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// Lets a step report on the duty run that the current thread is executing. A step that returns
+/// One run of a duty (a recurring background task). The duty's code, called its step, uses the
+/// static methods to report on the run that the current thread is executing. A step that returns
 /// normally has succeeded, unless it reports otherwise here. Outside a run, the static methods do
 /// nothing.
 public final class DutyRun {
@@ -69,7 +70,8 @@ public final class DutyRun {
     }
   }
 
-  /// Whether there was progress since the last call. Any thread may ask.
+  /// Returns whether progress was reported since the last call, and clears the flag. Any thread may
+  /// call this.
   boolean takeProgress() {
     boolean seen = progressed;
     if (seen) {

@@ -4,7 +4,8 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 
-/// Decides how long a background task waits before its next run. Pure. See decision 233.
+/// Decides how long a duty (a recurring background task) waits before its next run. Has no side
+/// effects. See decision 233.
 public final class DutySchedule {
   /// The delay before a task that is already due first runs. It leaves the CPU to start-up and
   /// failover, and gives the nodes time to compare their clocks.
@@ -22,8 +23,10 @@ public final class DutySchedule {
 
   private DutySchedule() {}
 
-  /// The pause after a start or an election. An hourly task that succeeded 40 minutes ago waits 20
-  /// minutes. If its last success is older than an hour, unknown or in the future, it is due.
+  /// Returns the pause before a duty's first run after a node starts or becomes the leader. For
+  /// example, an hourly duty that succeeded 40 minutes ago waits 20 minutes. If its last success is
+  /// older than an hour, unknown or in the future, it is already due, and waits only for
+  /// `CATCH_UP_DELAY`.
   public static Duration firstPause(Duty duty, DutyState state, long nowMillis) {
     Duration age = Duration.ofMillis(nowMillis - state.lastSuccessMillis());
     Duration left =
@@ -51,9 +54,10 @@ public final class DutySchedule {
     return min(duty.period().multipliedBy(FALLBACK_PERIODS), MAX_FALLBACK);
   }
 
-  /// Shortens a pause so that it ends on a multiple of its length, or on a whole second. Tasks then
-  /// share their timer wake-ups, which cost more than most steps. At least half the pause remains,
-  /// so that a slow step doesn't run back to back.
+  /// Shortens a pause so that it ends when the clock reaches a multiple of the pause's length, or a
+  /// whole second for longer pauses. Different duties then wake up together, which matters because
+  /// a timer wake-up costs more than most runs. At least half the pause remains, so that a slow
+  /// duty doesn't run back to back.
   public static Duration aligned(Duration pause, long nowNanos) {
     long nanos = pause.toNanos();
     long excess = Math.floorMod(nowNanos + nanos, min(pause, MAX_ALIGNMENT).toNanos());

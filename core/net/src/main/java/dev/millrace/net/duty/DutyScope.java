@@ -1,11 +1,13 @@
 package dev.millrace.net.duty;
 
-/// The nodes on which a duty runs. A standalone node is its own leader and its only gateway.
+/// The nodes on which a duty (a recurring background task) runs. A standalone node is its own
+/// leader and its only gateway.
 public enum DutyScope {
-  /// The duty runs only on the leader, within a term that fences its commands.
+  /// The duty runs only on the leader. Its catalog commands are tied to the leader's term, so they
+  /// are rejected once another leader has taken over.
   LEADER("the leader", true),
   /// The duty normally runs on the preferred gateway, and occasionally on the others in case that
-  /// gateway can't run it. It isn't fenced, so concurrent runs must be harmless.
+  /// gateway can't run it. Nothing prevents concurrent runs, so they must be harmless.
   ONE_GATEWAY("one gateway", true),
   GATEWAY("each gateway", true),
   NODE("each node", true),
@@ -31,7 +33,7 @@ public enum DutyScope {
     return words;
   }
 
-  /// Whether `millrace up` on a machine without a cluster always starts such a duty.
+  /// Whether a standalone node always runs duties of this scope.
   public boolean alwaysOnMachine() {
     return alwaysOnMachine;
   }

@@ -7,8 +7,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The recent outcomes of one duty on one node. Times are wall-clock milliseconds, and 0 means
-/// never.
+/// The recent outcomes of one duty (a recurring background task) on one node. Times are wall-clock
+/// milliseconds, and 0 means never.
 ///
 /// @param name the [Duty#label]. Nodes of other releases may have different duties
 /// @param failures the number of failures since the last success
@@ -26,18 +26,20 @@ public record DutyState(
 
   private static final Duration TOLERANCE = Duration.ofSeconds(30);
 
-  /// The tolerance if a node doesn't respond or a resource is exhausted. Elections, restarts and
-  /// lost nodes cause such failures, and `health` already reports those separately.
+  /// Replaces `TOLERANCE` if the failure is that a node doesn't respond or a resource is exhausted.
+  /// Elections, restarts and lost nodes cause such failures, and `millrace health` already reports
+  /// those separately.
   private static final Duration OUTAGE_TOLERANCE = Duration.ofMinutes(5);
 
   private static final int ERROR_CHARS = 600;
 
-  /// The names of these constants are sent between nodes and stored in homes.
+  /// The names of these constants must not change, because they are sent between nodes and stored
+  /// on disk.
   public enum Status {
     /// The duty has not run yet.
     PENDING,
     OK,
-    /// The duty waits for the end of the store's pause.
+    /// The duty is waiting because the store is paused, as it is after a restore from a backup.
     PAUSED,
     /// The duty's last run failed, which is not a problem yet.
     RETRYING,

@@ -19,7 +19,7 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Tracks the state of each duty on one node. Thread-safe.
+/// Tracks the state of each duty (recurring background task) on one node. Thread-safe.
 ///
 /// A duty can have several subjects, such as rules or disks, and counts as successful only if the
 /// last run for each subject succeeded. A duty's state is discarded when the duty stops, unless it

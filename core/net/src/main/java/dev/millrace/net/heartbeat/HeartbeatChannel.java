@@ -7,8 +7,9 @@ import javax.crypto.Mac;
 import javax.crypto.SecretKey;
 import org.jspecify.annotations.Nullable;
 
-/// The heartbeat state for one peer and session key: sequence numbers, authentication and
-/// round-trip time. Confined to the thread of [HeartbeatService].
+/// The heartbeat ("pulse") state for one peer and session key: sequence numbers, authentication and
+/// round-trip time. Masters echo some heartbeats, and the time until the echo gives the round-trip
+/// time. Confined to the thread of [HeartbeatService].
 final class HeartbeatChannel {
   private final InetSocketAddress address;
   private final Mac key;

@@ -4,8 +4,8 @@ import dev.millrace.model.NodeId;
 import dev.millrace.wire.message.Heartbeat;
 import dev.millrace.wire.message.NodeLoad;
 
-/// The callbacks from [HeartbeatService] to its node. They run on the heartbeat thread, and must
-/// not block.
+/// The callbacks through which [HeartbeatService], which sends and receives UDP heartbeats, talks
+/// to its node. They run on the heartbeat thread, and must not block.
 public interface HeartbeatListener {
   /// Returns this node's current status, to be sent in heartbeats.
   NodeLoad load();

@@ -24,10 +24,10 @@ import javax.crypto.SecretKey;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Sends and receives this process's heartbeats. A node sends five per second to every master, and
-/// a master echoes every fifth one that it receives. One thread and one UDP socket on a random port
-/// handle them all. Datagrams that are replayed, or not authenticated by the session key, are
-/// counted and dropped. Thread-safe.
+/// Sends and receives this process's heartbeats (also called pulses). A node sends five per second
+/// to every master, and a master answers every fifth one with an *echo*. One thread and one UDP
+/// socket on a random port handle them all. Datagrams that are replayed, or not authenticated by
+/// the session key, are counted and dropped. Thread-safe.
 public final class HeartbeatService implements AutoCloseable {
   /// The interval between heartbeats.
   public static final Duration PERIOD = Duration.ofMillis(200);

@@ -20,8 +20,11 @@ import dev.millrace.wire.keys.KeyCalls;
 import java.time.Duration;
 import java.util.Optional;
 
-/// Fetches job keys from the leader, for one epoch of the primary balancer. Tasks that read the
-/// same inputs on the same worker share one cached response. Thread-safe.
+/// Gets the encryption keys for a job's tasks from the leader, on behalf of the balancer (job
+/// scheduler), which has no keys of its own. The leader encrypts them for the worker that will run
+/// the task. An instance serves one epoch, that is, one period during which this balancer is the
+/// primary. Tasks that read the same inputs on the same worker share one cached response.
+/// Thread-safe.
 public final class LeaderJobKeys implements JobKeys {
   /// How long encrypted task keys are cached. A worker retains the keys of its earlier sessions for
   /// longer than this.
@@ -29,11 +32,12 @@ public final class LeaderJobKeys implements JobKeys {
 
   private static final int CACHED_KEYS = 1024;
 
-  /// Keys for pieces with more inputs than this aren't cached, because other pieces rarely have the
-  /// same inputs.
+  /// The keys of a task with more inputs than this aren't cached, because other tasks rarely have
+  /// the same inputs.
   private static final int MAX_INPUTS_KEPT = 2;
 
-  /// The encrypted keys of a task, cached for one generation of the worker's node.
+  /// The encrypted keys of a task. They are valid only while the worker's node has this generation,
+  /// which changes when the node restarts.
   private record CachedKeys(Bytes keys, int generation, long askedNanos) {}
 
   private final ClusterView view;
@@ -88,8 +92,8 @@ public final class LeaderJobKeys implements JobKeys {
           new KeyCalls.OutputClaim(job, result.id(), result.output()),
           KeyCalls.TIMEOUT);
     } catch (MillraceException e) {
-      // The leader reports CHUNK_GONE instead of UNAVAILABLE, which would make its caller look for
-      // another leader.
+      // Convert the error back. The leader reports CHUNK_GONE here because UNAVAILABLE would make
+      // `callLeader` look for another leader.
       throw e.code() == ErrorCode.CHUNK_GONE
           ? new MillraceException(ErrorCode.UNAVAILABLE, String.valueOf(e.getMessage()), e)
           : e;

@@ -21,8 +21,8 @@ import java.util.List;
 final class CertificateAuthorities {
   private static final String SIGNATURE = "SHA256withECDSA";
 
-  /// A prefix that is signed together with each cluster map's head, so that a signed head can't be
-  /// mistaken for a certificate.
+  /// A prefix that is signed together with the header of each cluster map, so that a signed header
+  /// can't be mistaken for a certificate.
   private static final byte[] PURPOSE = "millrace map v1".getBytes(StandardCharsets.US_ASCII);
 
   private final ClusterSecrets secrets;

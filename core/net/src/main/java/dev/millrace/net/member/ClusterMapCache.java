@@ -23,8 +23,8 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Holds the newest cluster map that this node has seen, and never reverts to an older one.
-/// Thread-safe.
+/// Holds the newest cluster map that this node has seen, and never reverts to an older one. The map
+/// is the signed list of the cluster's members and their states. Thread-safe.
 final class ClusterMapCache {
   private static final Logger LOG = LoggerFactory.getLogger(ClusterMapCache.class);
 

@@ -26,14 +26,15 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
-/// Owns this node's control messenger and heartbeat socket, and keeps connections open to the
-/// members that it needs. Thread-safe.
+/// Owns this node's ZeroMQ messenger for control messages and its heartbeat socket, and keeps
+/// connections open to the cluster members that it needs. Thread-safe.
 final class ControlPort implements Registration {
-  /// Why connections to some members are kept.
+  /// The reasons for keeping connections to other members.
   enum Purpose {
     /// Sessions with the masters.
     SESSIONS,
-    /// This node hears from no leader, and other members may have a newer map.
+    /// This node hears from no leader, so it asks other members whether they have a newer cluster
+    /// map.
     SEARCH,
     /// This node is the primary balancer, and these members have workers.
     TASKS,

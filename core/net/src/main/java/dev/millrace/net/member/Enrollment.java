@@ -34,8 +34,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /// Makes a node a cluster member, by founding a cluster or joining one. This happens once in the
-/// node's lifetime. Both operations populate the folder that [Membership] opens, and both can be
-/// repeated after a crash at any point.
+/// node's lifetime. Both operations store the node's keys, its certificates and the cluster map
+/// (the list of members) in the folder that [Membership] opens. Both can be repeated after a crash
+/// at any point.
 public final class Enrollment {
   private Enrollment() {}
 
@@ -148,9 +149,12 @@ public final class Enrollment {
     return new Joined(map.cluster(), own.map(Member::roles).orElse(Set.of()), warnings);
   }
 
-  /// Rejects a member's home that is started at a new address, if the home is a copy or is
-  /// evidently meant to become a new machine. The original home may repeat its join command at a
-  /// new address. See `docs/design/membership-and-repair.md`.
+  /// Prevents two machines from running as the same node, as happens when a node's home (its data
+  /// directory) is cloned. It applies only if an existing member runs a join command at a new
+  /// address. The command is rejected if it gives another machine name. Unless the masters have
+  /// moved too, it is also rejected if the home is a copy, or if it is on another host and uses a
+  /// new join token. The original home may repeat its original join command at a new address. See
+  /// `docs/design/membership-and-repair.md`.
   ///
   /// @return a warning if the node is allowed to continue on another host
   private static Optional<String> refuseClone(

@@ -10,13 +10,14 @@ import java.util.Collections;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// Identifies a home directory well enough to distinguish it from a copy. The fingerprint survives
-/// a reboot, a new address and a new container. See `docs/design/membership-and-repair.md`.
+/// Identifies a node's home (its data directory) well enough to distinguish it from a copy. The
+/// fingerprint survives a reboot, a new address and a new container. See
+/// `docs/design/membership-and-repair.md`.
 ///
 /// @param folder the folder's inode and path, which change when the files are copied; empty if
 ///   unknown
-/// @param cards the permanent MAC addresses of the network cards, which a disk image doesn't carry
-///   along. A container has none
+/// @param cards the permanent MAC addresses of the network cards, which differ when a disk image is
+///   copied to another machine. A container has none
 record HomeFingerprint(String folder, List<String> cards) {
   /// The file has a line for the folder, and one for each card.
   static final Codec<HomeFingerprint> FILE =

@@ -38,8 +38,8 @@ import org.slf4j.LoggerFactory;
 final class JoinClient implements AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-  /// The request timeout. A HELLO may be queued for this long, so it must be shorter than the clock
-  /// skew at which a master rejects the node.
+  /// The request timeout. A HELLO request carries this node's time and may be queued for this long,
+  /// so the timeout must be shorter than the clock skew at which a master rejects the node.
   private static final Duration ASK_WITHIN = Duration.ofSeconds(10);
 
   private static final Duration PAUSE = Duration.ofMillis(200);
@@ -73,8 +73,8 @@ final class JoinClient implements AutoCloseable {
 
   /// Asks the masters for admission, and fails as [Enrollment#join] does.
   Admitted apply(Set<Role> roles) {
-    // Masters stop accepting connections from non-members some time after the last token has
-    // expired.
+    // Try an expired token only once, because masters stop accepting connections from non-members
+    // some time after the last token has expired.
     boolean expired = clock.currentMillis() >= token.expiresMillis();
     long endNanos = clock.nanoTime() + (expired ? 0 : TIMEOUT.toNanos());
     MillraceException last = null;

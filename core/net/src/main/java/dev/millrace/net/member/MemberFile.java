@@ -17,8 +17,9 @@ import java.nio.file.StandardOpenOption;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A file in a node's membership folder. The file is replaced atomically and durably, so another
-/// process can read it at any time.
+/// One of the files in which a node stores its cluster membership: its keys, certificates, cluster
+/// map and so on. The file is replaced atomically and durably, so another process can read it at
+/// any time.
 ///
 /// @param <T> the type of its content
 record MemberFile<T>(String name, Codec<T> codec) {
@@ -27,10 +28,12 @@ record MemberFile<T>(String name, Codec<T> codec) {
       new MemberFile<>("certificates", Certificates.FILE);
   static final MemberFile<NodeStart> START = new MemberFile<>("start", NodeStart.FILE);
 
-  /// The id of the last join token with which this home was started, from format 11 on.
+  /// The id of the last join token with which this node was started. Written from data format 11
+  /// on.
   static final MemberFile<Bytes> TOKEN = new MemberFile<>("token-id", Codec.BYTES);
 
-  /// The home's fingerprint at the last start that the cluster granted. Written from format 11 on.
+  /// The [HomeFingerprint] from the last time that the cluster allowed this node to start. Written
+  /// from data format 11 on.
   static final MemberFile<HomeFingerprint> FINGERPRINT =
       new MemberFile<>("fingerprint", HomeFingerprint.FILE);
 

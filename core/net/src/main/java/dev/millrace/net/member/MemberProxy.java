@@ -29,8 +29,9 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 
-/// Lets another process make calls on behalf of a member, using the certificate and map in that
-/// member's folder. The member itself need not be running. Thread-safe.
+/// Lets another process, such as a CLI command, call cluster nodes on behalf of a member. It uses
+/// the certificate and the cluster map in that member's folder. The member itself need not be
+/// running. Thread-safe.
 public final class MemberProxy implements ClusterView, Peers, AutoCloseable {
   private final Path folder;
   private final Clock clock;
@@ -42,7 +43,7 @@ public final class MemberProxy implements ClusterView, Peers, AutoCloseable {
   private volatile ClusterMap map;
   private volatile List<Long> refreshedTimes = List.of();
 
-  /// Connects at the first call.
+  /// Creates a proxy, which doesn't connect until its first call.
   ///
   /// @throws MillraceException PRECONDITION_FAILED when the folder is not a member's; CORRUPT_DATA
   public MemberProxy(Path folder, Clock clock) {
@@ -120,7 +121,7 @@ public final class MemberProxy implements ClusterView, Peers, AutoCloseable {
     return folder.resolve(file.name()).toFile().lastModified();
   }
 
-  /// Calls a data port, even that of the member itself.
+  /// Calls a member through its data port, even if it is the member that this proxy represents.
   @Override
   public <Q, A> A call(NodeId node, Procedure<Q, A> procedure, Q request, Duration within) {
     Member member = map.member(node).orElseThrow();
@@ -150,7 +151,8 @@ public final class MemberProxy implements ClusterView, Peers, AutoCloseable {
     return 0;
   }
 
-  /// Returns this machine's time, because a proxy receives no heartbeat echoes.
+  /// Returns this machine's time, because a proxy receives no heartbeats from which to learn the
+  /// leader's time.
   @Override
   public long leaderMillis() {
     return clock.currentMillis();

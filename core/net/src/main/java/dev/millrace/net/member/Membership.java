@@ -58,19 +58,22 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Manages this node's membership in its cluster: its credentials, the cluster map, and its
-/// sessions with the masters. Thread-safe.
+/// Manages this node's membership in its cluster: its credentials, the cluster map (the list of
+/// members), and its sessions with the masters. A session is an authenticated relationship over
+/// which the node sends heartbeats, also called pulses. Each start of the node has a new generation
+/// number, which the leader must grant. Thread-safe.
 ///
-/// [#open] works without any other node. It loads the map and certificate from the home, and a
-/// master issues its own certificate, so that the data port and Raft can start. [#start] then
-/// contacts the masters.
+/// [#open] works without any other node. It loads the map and certificate from the node's data
+/// directory, and a master issues its own certificate, so that the data port and Raft can start.
+/// [#start] then contacts the masters.
 public final class Membership implements ClusterView, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Membership.class);
 
   private record Running(
       ControlPort port, SessionListener sessionListener, SessionClient sessionClient) {}
 
-  /// The leader's time at a moment of this node's monotonic clock.
+  /// A reading of the leader's wall clock, and the time on this node's monotonic clock at which it
+  /// arrived.
   private record LeaderTime(long millis, long atNanos) {}
 
   private final MemberSettings settings;
@@ -165,7 +168,8 @@ public final class Membership implements ClusterView, AutoCloseable {
     return credentials.start().generation() == 1;
   }
 
-  /// Waits until the cluster map lists this generation of the node as open.
+  /// Waits until the cluster map shows that this start of the node has an open session with the
+  /// leader.
   ///
   /// @return false on timeout
   /// @throws MillraceException the reason why the cluster rejected this node; INTERRUPTED
@@ -207,6 +211,8 @@ public final class Membership implements ClusterView, AutoCloseable {
     }
   }
 
+  /// Issues or renews this node's master certificate when it has the cluster's secrets, and drops
+  /// those secrets if the node is no longer a master.
   private void certifyIfMaster() {
     if (!maps.isMaster(self())) {
       credentials.dropSecrets();
@@ -271,8 +277,8 @@ public final class Membership implements ClusterView, AutoCloseable {
     return new PeerTrust(mastersAuthority(), clock, other -> other.isIn(map())).pinnedBy(this::map);
   }
 
-  /// Returns the fingerprint of the master key with which a new catalog lineage starts: this
-  /// master's newest key that may be in use.
+  /// Returns the fingerprint of this master's newest master key that may be in use. A new catalog
+  /// lineage, which begins when the catalog is restored or recovered, starts with that key.
   ///
   /// @param recorded the key recorded in the previous lineage's catalog
   public KeyFingerprint newestKey(KeyFingerprint recorded) {
@@ -281,17 +287,18 @@ public final class Membership implements ClusterView, AutoCloseable {
     return keys.mark();
   }
 
-  /// The masters' secret for chunk tokens. Fails with UNAVAILABLE at other nodes.
+  /// Returns the masters' secret for the tokens that authorize access to chunks. Fails with
+  /// UNAVAILABLE on other nodes.
   public Bytes tokenSecret() {
     return credentials.authorities().secrets().tokenSecret();
   }
 
-  /// Fails with UNAVAILABLE before [#start].
+  /// Returns the messenger for control messages. Fails with UNAVAILABLE before [#start].
   public Messenger messenger() {
     return running().port().messenger();
   }
 
-  /// Fails with UNAVAILABLE before [#start].
+  /// Returns the master's side of the session protocol. Fails with UNAVAILABLE before [#start].
   public SessionListener sessionListener() {
     return running().sessionListener();
   }

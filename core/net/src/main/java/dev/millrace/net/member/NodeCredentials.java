@@ -25,7 +25,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// The credentials with which this node authenticates: its keys, its certificate and the record of
-/// its current start. A master also holds the certificate authorities. Thread-safe.
+/// its current start. Each start has a new generation number, which is valid once the leader has
+/// granted it. A master also holds the certificate authorities, which it decrypts from the
+/// cluster's secrets. Thread-safe.
 final class NodeCredentials {
   private static final Logger LOG = LoggerFactory.getLogger(NodeCredentials.class);
 
@@ -107,14 +109,14 @@ final class NodeCredentials {
         || now.isBefore(certificate.getNotBefore().toInstant());
   }
 
-  /// Adopts whatever this node still needs from a master's WELCOME: secrets, a renewed certificate,
-  /// or its generation.
+  /// Adopts whatever this node still needs from the WELCOME message with which a master accepts a
+  /// session: the cluster's secrets, a renewed certificate, or its generation.
   ///
   /// @param granted called once with the generation, as soon as the grant is durable
   synchronized void accept(Hello.Welcome welcome, IntConsumer granted) {
     Certificates given = welcome.certificates();
     if (given.hasSecrets() && !certificates.hasSecrets()) {
-      // A master must be able to start without the others.
+      // Save the secrets, because a master must be able to start without the other masters.
       MemberFile.CERTIFICATES.write(folder, given);
       certificates = given;
     }

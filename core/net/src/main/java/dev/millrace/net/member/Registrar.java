@@ -8,9 +8,11 @@ import dev.millrace.wire.member.Hello;
 import dev.millrace.wire.member.Ready;
 import dev.millrace.wire.message.Heartbeat;
 
-/// The leader's decisions about the nodes that contact its [SessionListener]. Thread-safe.
+/// The leader's decisions about the nodes that open sessions with it through its [SessionListener].
+/// Thread-safe.
 ///
-/// A failure of kind USER rejects the node permanently. After any other failure, the node retries.
+/// If a method fails with an error code of kind USER, the node is rejected permanently. After any
+/// other failure, the node retries.
 public interface Registrar {
   /// Admits a joining node, or grants a member's restart.
   ///
@@ -27,7 +29,7 @@ public interface Registrar {
   /// Whether this is the key of a removed node. Does not block.
   boolean wasRemoved(Bytes curveKey);
 
-  /// A node has opened a session.
+  /// Called when a node has opened a session.
   void opened(NodeId node, Ready ready);
 
   /// Called when a node's heartbeat arrives. Does not block.

@@ -41,7 +41,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// The node's side of the session protocol. It keeps a session open with every master, and keeps
-/// the cluster map up to date. Thread-safe.
+/// the cluster map up to date. A session is opened by a handshake, which agrees on the key that
+/// authenticates the node's heartbeats (pulses). The master responds to each heartbeat with an
+/// echo. Thread-safe.
 ///
 /// The leader publishes the version of each new map, and the node then fetches the differences.
 /// Probes and heartbeat echoes repeat the version, in case the subscription doesn't work.
@@ -54,7 +56,8 @@ final class SessionClient implements Registration {
   /// connection, even on a busy machine.
   private static final long ROUND_NANOS = Duration.ofSeconds(4).toNanos();
 
-  /// After this long without an echo, the next one means that a partition has healed.
+  /// If an echo arrives after a gap this long, a network partition has probably healed, and the
+  /// node reconnects to that master at once.
   private static final long ECHO_GAP_NANOS = Duration.ofMillis(2500).toNanos();
 
   private static final long SESSION_LIFETIME_NANOS = Duration.ofHours(24).toNanos();
@@ -65,8 +68,11 @@ final class SessionClient implements Registration {
 
   private static final Logger LOG = LoggerFactory.getLogger(SessionClient.class);
 
-  /// @param generation the master's generation
-  /// @param equipment the equipment that this node reported when it opened the session
+  /// An open session with one master.
+  ///
+  /// @param generation the master's generation, which increases each time the master starts
+  /// @param equipment the cores, memory and programs that this node reported when it opened the
+  ///   session
   private record Session(int generation, long openedNanos, Equipment equipment, Bytes keyId) {}
 
   private final MemberSettings settings;
@@ -159,7 +165,8 @@ final class SessionClient implements Registration {
     if (leaderless || credentials.isDue()) {
       sessions.clear();
     }
-    // A leader before release 0.6 sends no key id, so a failed task is the only sign of a mismatch.
+    // A leader before release 0.6 sends no key id, so a task whose keys couldn't be decrypted is
+    // the only sign of a key mismatch.
     if (credentials.sessionKeys().takeFailure()) {
       map.leader().ifPresent(leader -> renewIf(leader, _ -> true));
     }

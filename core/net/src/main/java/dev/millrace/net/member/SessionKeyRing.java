@@ -13,11 +13,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/// The keys of this node's recent sessions with the masters, which decrypt the job keys that a
-/// leader has encrypted for this node. They exist only in memory. Thread-safe.
+/// The keys of this node's recent sessions with the masters. The leader encrypts each job's keys
+/// with a worker's session key, and a `SessionCipher` is the cipher for one such session key. The
+/// keys exist only in memory. Thread-safe.
 public final class SessionKeyRing {
-  /// Keeping only the newest key isn't enough: a balancer caches encrypted job keys for several
-  /// seconds, and a node without a leader opens a new session every 4 s.
+  /// How many session keys are kept for each master. The newest alone isn't enough: the job
+  /// scheduler caches encrypted job keys for several seconds, and a node without a leader opens a
+  /// new session every 4 s.
   static final int KEPT_PER_MASTER = 8;
 
   private record Entry(NodeId master, SessionCipher cipher) {}

@@ -30,8 +30,11 @@ import java.util.concurrent.atomic.AtomicReference;
 import javax.crypto.SecretKey;
 import org.jspecify.annotations.Nullable;
 
-/// The master's side of the session protocol. Followers keep sessions too, so that a new leader can
-/// verify heartbeats immediately. The public methods are for the leader. Thread-safe.
+/// The master's side of the session protocol. A node opens a session with the messages HELLO,
+/// WELCOME, READY and OPEN, which agree on a key for its heartbeats (pulses) and job keys. A
+/// session belongs to one generation of the node, which means one start of its process. Followers
+/// keep sessions too, so that a new leader can verify heartbeats immediately. The public methods
+/// are for the leader. Thread-safe.
 public final class SessionListener {
   private static final Duration INTRODUCE_WITHIN = Duration.ofSeconds(8);
 
@@ -73,7 +76,7 @@ public final class SessionListener {
     return maps.notice();
   }
 
-  /// The encrypted cluster secrets from this master's home.
+  /// The encrypted cluster secrets from this master's data directory.
   public Bytes secrets() {
     Certificates own = credentials.certificates();
     if (!own.hasSecrets()) {
@@ -154,8 +157,8 @@ public final class SessionListener {
     ClusterMap map = maps.map();
     return switch (hello.claim()) {
       case Hello.Join _ -> {
-        // Forward the request, because the token doesn't list a leader that joined after it was
-        // issued.
+        // Only the leader can admit a joining node, so forward the request. The node can't find the
+        // leader itself if the leader joined after the node's token was issued.
         Member other = map.leader().flatMap(map::member).orElseThrow(this::notLeader);
         yield port.call(
             other,
@@ -202,8 +205,9 @@ public final class SessionListener {
         : offer(from, hello, member.generation(), certificates, leader.format());
   }
 
-  /// HELLOs that queued up during a pause are answered in any order, and the node reads only one of
-  /// the responses. They all get the same secret, so it doesn't matter which.
+  /// Starts a handshake, and returns the WELCOME for it. HELLOs that queued up during a pause are
+  /// answered in any order, and the node reads only one of the responses. They all get the same
+  /// secret, so it doesn't matter which.
   private synchronized Hello.Welcome offer(
       Identity from, Hello hello, int generation, Certificates certificates, int format) {
     Handshake pending = handshakes.get(from.node());

@@ -12,8 +12,9 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
-/// The connection of a program that authenticates with a client key. Confined to the event loop
-/// thread, except for [#sendRequest].
+/// The ZeroMQ connection of an external program that authenticates with a client key. It checks
+/// each incoming message against what clients may send, and passes it to the client's handler.
+/// Confined to the event loop thread, except for [#sendRequest].
 final class ClientChannel {
   private final ClientKey key;
   private final MessageChannel channel;

@@ -7,8 +7,8 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/// Serves programs that connect with a client key. Clients aren't cluster members, and each
-/// connection is independent. Only [Handler#handle] may block.
+/// Serves external programs that connect to a gateway's ZeroMQ port with a client key. Clients
+/// aren't cluster members, and each connection is independent. Only [Handler#handle] may block.
 public interface ClientService {
   /// Finds the valid client key with this public key.
   Optional<ClientKey> withKey(Bytes publicKey);

@@ -2,8 +2,9 @@ package dev.millrace.net.messenger;
 
 import dev.millrace.wire.message.MessageType;
 
-/// The access rules of the control port: how many connections each kind of key may open, and which
-/// requests its holder may send. Everything else is rejected.
+/// The access rules of a node's ZeroMQ control port. A peer is classified by the public key with
+/// which it connects. Its kind determines how many such connections may be open, and which requests
+/// it may send. Everything else is rejected.
 enum ControlPortAccess {
   /// The key of a node in the cluster map.
   MEMBER(1024),

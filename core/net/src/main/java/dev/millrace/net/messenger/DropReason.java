@@ -16,7 +16,8 @@ public enum DropReason {
   REPEATED,
   /// A client sent a response to an unknown request, or to one that it had already responded to.
   UNASKED,
-  /// The sender exceeded its credit, and its connection is closed.
+  /// The sender exceeded its credit (the limit on outstanding requests), and its connection is
+  /// closed.
   PAST_CREDIT,
   /// The message exceeds the connection's limit on unprocessed bytes, and the connection is closed.
   TOO_MUCH,

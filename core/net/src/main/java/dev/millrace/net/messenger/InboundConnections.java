@@ -25,12 +25,19 @@ import zmq.Msg;
 import zmq.ZMQ;
 import zmq.io.Metadata;
 
-/// The connections that other processes open to this one. Confined to the event loop thread.
+/// The ZeroMQ connections that other processes open to this node's control port. It decides from a
+/// peer's CURVE key whether the peer is a member, a client or unknown, and passes each message to
+/// that peer's `MessageChannel`. Confined to the event loop thread.
+///
+/// A `route` is ZeroMQ's routing id for a connection. A session number identifies one connection
+/// attempt of a peer, and later attempts have higher numbers. A node has no session number until
+/// the leader has granted its current start.
 final class InboundConnections {
 
-  /// How many messages a peer may leave unread before it is disconnected. This covers a full credit
-  /// of requests and of responses, plus some keepalives. The sum is doubled, because ZeroMQ learns
-  /// what was read only after each half of the high-water mark.
+  /// How many messages a peer may leave unread before it is disconnected. This covers the maximum
+  /// number of outstanding requests (`Messenger.CREDIT`), as many responses, and some keepalives.
+  /// The sum is doubled, because ZeroMQ learns what was read only after each half of the high-water
+  /// mark.
   private static final int MAX_UNREAD = 2 * (2 * Messenger.CREDIT + 16);
 
   private static final int DISCONNECT_MARKER_BYTES = 32;
@@ -288,7 +295,8 @@ final class InboundConnections {
       if (key == null) {
         return false;
       } else if (!ControlPortAccess.CLIENT.mayConnect(servedClients())) {
-        // The handshake can't count connections that have not sent anything yet.
+        // Check the limit again here, because the check during the handshake can't count
+        // connections that have not sent anything yet.
         refuse(
             connection,
             envelope,
@@ -375,6 +383,8 @@ final class InboundConnections {
   }
 
   /// Makes this connection the member's only one, unless a newer one is known.
+  ///
+  /// @return false if this connection is stale
   private boolean takesOver(Bytes route, Connection connection, Identity member, long session) {
     MessageChannel known = last.get(member);
     if (known == connection.channel) {

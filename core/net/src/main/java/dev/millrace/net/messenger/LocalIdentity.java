@@ -10,11 +10,12 @@ import dev.millrace.net.trust.Identity;
 /// @param generation increases by one at each start of the node, which distinguishes its
 ///   connections from those of earlier starts. Between 0 and 2³¹ − 1, or [#NOT_GRANTED]
 public record LocalIdentity(Identity identity, Bytes secretKey, int generation) {
-  /// The generation of a process whose start the cluster has not granted yet. It may run on a copy
-  /// of a home, so its connections do not replace those of the node.
+  /// The generation of a process whose start the leader has not granted yet. Such a process may be
+  /// running on a copy of the node's data directory, so its connections do not replace those of the
+  /// real node.
   public static final int NOT_GRANTED = -1;
 
-  /// The session of all connections of a process whose start is not granted yet.
+  /// The session number of all connections of a process whose start is not granted yet.
   static final long NO_SESSION = 0;
 
   public LocalIdentity {
@@ -22,7 +23,8 @@ public record LocalIdentity(Identity identity, Bytes secretKey, int generation) 
     Check.that(generation >= NOT_GRANTED, "generation %d", generation);
   }
 
-  /// A process's first session number. Each later session adds one.
+  /// Returns a process's first session number. Each later connection attempt adds one, so newer
+  /// connections always have higher numbers, even across restarts.
   static long firstSession(int generation) {
     return generation == NOT_GRANTED ? NO_SESSION : ((long) generation << Integer.SIZE) + 1;
   }

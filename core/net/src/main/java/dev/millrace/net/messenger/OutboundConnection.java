@@ -15,9 +15,9 @@ import org.zeromq.ZMonitor;
 import zmq.Msg;
 import zmq.ZMQ;
 
-/// Keeps this process connected to one peer. Each connection attempt gets a new socket and session,
-/// because ZeroMQ doesn't retry after a rejection and is slow to notice a partition. Confined to
-/// the event loop thread.
+/// Keeps this process connected to one peer over ZeroMQ. Each connection attempt gets a new socket
+/// and session number, because ZeroMQ doesn't retry after a rejection and is slow to notice a
+/// partition. Confined to the event loop thread.
 final class OutboundConnection {
   private static final int LOST =
       ZMQ.ZMQ_EVENT_CONNECT_RETRIED

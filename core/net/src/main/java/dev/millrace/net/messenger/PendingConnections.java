@@ -12,10 +12,10 @@ import java.util.Optional;
 import java.util.SequencedMap;
 import zmq.ZMQ;
 
-/// Limits the connections to one port that haven't sent a message yet. JeroMQ limits neither their
-/// number nor, after the greeting, their lifetime, and each uses up to 40 KiB. If there are too
-/// many, the host with the most connections loses its oldest, so a flood from one host can't lock
-/// out others. Thread-safe.
+/// Limits the number of connections to one ZeroMQ port that haven't sent a message yet. JeroMQ (the
+/// Java ZeroMQ library) doesn't limit their number, nor their lifetime once they have sent the
+/// protocol greeting, and each uses up to 40 KiB. If there are too many, the host with the most
+/// connections loses its oldest, so a flood from one host can't lock out others. Thread-safe.
 final class PendingConnections {
   /// The maximum number of pending connections, which together use at most 10 MiB.
   static final int MAX_PENDING = 256;
@@ -51,7 +51,8 @@ final class PendingConnections {
       return; // It was closed at once.
     }
     String address = peer.getAddress().getHostAddress() + ":" + peer.getPort();
-    // One port of a peer can connect to several addresses of this machine.
+    // Replace any connection with the same remote address. There can be one, because a peer can
+    // connect from one port to several addresses of this machine.
     remove(address).ifPresent(Connection::end);
     waiting.put(address, new Connection(peer.getAddress(), channel));
     if (waiting.size() > MAX_PENDING) {

@@ -10,18 +10,20 @@ import org.jspecify.annotations.Nullable;
 import org.zeromq.ZMQ.Socket;
 import zmq.ZMQ;
 
-/// A process's `PUB` socket, to which only members may subscribe. It is bound to an ephemeral port
-/// while there is something to publish. Confined to the event loop thread, except for [#port].
+/// The ZeroMQ `PUB` socket through which a process broadcasts messages to cluster members. Only
+/// members may subscribe. It is bound to an ephemeral port while there is something to publish.
+/// Confined to the event loop thread, except for [#port].
 final class Publisher {
-  /// The ZAP domain by which the [ZapAuthenticator] recognizes subscribers' handshakes.
+  /// The authentication (ZAP) domain by which the [ZapAuthenticator] recognizes subscribers'
+  /// handshakes.
   static final String DOMAIN = "subscribers";
 
   private final InetAddress address;
   private final MemberKeys memberKeys;
   private final Sockets sockets;
 
-  /// Subscribers never send messages, so their connections stay pending. An evicted subscriber
-  /// subscribes again.
+  /// Limits the number of subscribers. They never send messages, so their connections always count
+  /// as pending. An evicted subscriber subscribes again.
   private final PendingConnections subscribers;
 
   private final Set<Bytes> admitted = new HashSet<>();

@@ -8,15 +8,17 @@ import java.util.function.Consumer;
 import zmq.Msg;
 import zmq.msg.MsgAllocator;
 
-/// Limits the bytes that one connection has received but the event loop hasn't consumed yet. ZeroMQ
-/// calls this allocator for each frame. Over the limit, it returns an empty frame, which isn't
-/// valid CURVE and so closes the connection. Thread-safe.
+/// Limits the bytes that one ZeroMQ connection has received but the event loop hasn't consumed yet.
+/// ZeroMQ calls this allocator for each incoming frame. Over the limit, it returns an empty frame.
+/// That isn't valid in CURVE, ZeroMQ's encryption protocol, so ZeroMQ closes the connection.
+/// Thread-safe.
 final class ReceiveLimiter implements MsgAllocator {
   /// The limit until the event loop has consumed a complete message. It is enough for the handshake
   /// and one HELLO or request.
   static final long PENDING_BYTES = 16 * 1024;
 
-  /// The limit for a client: the four pieces that its credit allows, plus its other messages.
+  /// The limit for an external client: the four unacknowledged pieces of a file that flow control
+  /// allows, plus its other messages.
   static final long CLIENT_BYTES = 5L * Message.PIECE_BYTES;
 
   /// What CURVE adds to a frame.
@@ -54,8 +56,9 @@ final class ReceiveLimiter implements MsgAllocator {
     } else if (++frames != 2) {
       return new Msg(bytes);
     }
-    // The second frame is CURVE's INITIATE. ZeroMQ decrypts it and writes its ZAP request without
-    // serving another connection in between.
+    // The second frame is the INITIATE of the CURVE handshake. ZeroMQ decrypts it and sends its
+    // authentication (ZAP) request without serving another connection in between, so the callback
+    // identifies the connection that the request is for.
     return new Msg(bytes) {
       @Override
       public void transfer(ByteBuffer target, int offset, int length) {

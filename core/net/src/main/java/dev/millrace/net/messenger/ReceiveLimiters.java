@@ -8,15 +8,21 @@ import org.zeromq.ZMQ.Socket;
 import zmq.SocketBase;
 import zmq.ZMQ;
 
-/// Gives each connection of a socket its own [ReceiveLimiter]. JeroMQ 0.6.0 rereads the socket's
-/// options for each connection, on its single I/O thread: the allocator just before it reports the
-/// greeting, and the ZAP domain after it has decrypted INITIATE. The ZAP domain can therefore
-/// identify the connection's limiter.
+/// Gives each connection of a ZeroMQ socket its own [ReceiveLimiter], although JeroMQ has only
+/// per-socket options.
+///
+/// This works because JeroMQ 0.6.0 rereads the socket's options for each connection, on its single
+/// I/O thread. It reads the allocator just before it reports the connection's greeting, so this
+/// class installs a new limiter after each greeting. It reads the authentication (ZAP) domain after
+/// it has decrypted the handshake's INITIATE frame, so the limiter sets the domain to its own
+/// unique name at that moment. The domain in the authentication request then identifies the
+/// connection's limiter.
 final class ReceiveLimiters {
   private final SocketBase socket;
   private final Runnable cutOff;
 
-  /// A limiter lives as long as its connection holds it.
+  /// The limiters by name. The references are weak, so that a limiter lives only as long as its
+  /// connection holds it.
   private final Map<String, WeakReference<ReceiveLimiter>> named = new ConcurrentHashMap<>();
 
   private long count;

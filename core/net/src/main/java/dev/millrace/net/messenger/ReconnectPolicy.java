@@ -37,9 +37,9 @@ final class ReconnectPolicy {
   /// The initial backoff after a failure, which doubles with each further failure.
   static final long FIRST_WAIT = Duration.ofMillis(100).toNanos();
 
-  /// How often the delays double: up to 6.4 s for the backoff, and 192 s for a handshake. A
-  /// handshake costs 45 ms of CPU time, so many simultaneous handshakes take longer than
-  /// [#IDLE_TIMEOUT_NANOS].
+  /// How many times the delays double: up to 6.4 s for the backoff, and up to 192 s for the
+  /// handshake timeout. A handshake costs 45 ms of CPU time, so many simultaneous handshakes take
+  /// longer than [#IDLE_TIMEOUT_NANOS].
   private static final int DOUBLINGS = 6;
 
   /// The action that the connection's owner must take.
@@ -67,7 +67,7 @@ final class ReconnectPolicy {
 
   private State state;
 
-  /// Connects at the first step.
+  /// Creates a policy whose first `step` says to connect.
   ReconnectPolicy(long now) {
     state = new State.Down(now, 0);
   }
@@ -137,7 +137,7 @@ final class ReconnectPolicy {
     state = new State.Open(now, asked);
   }
 
-  /// The connection is gone, or was refused.
+  /// Records that the connection was lost or refused.
   void lost(long now) {
     state = down(now, state instanceof State.Opening opening ? opening.failures() : 0);
   }

@@ -15,6 +15,7 @@ public interface RequestHandler {
   /// Handles a [dev.millrace.wire.message.MessageType#HELLO], the only request that a non-member
   /// may send.
   ///
-  /// @param claimed the sender's identity. Its CURVE key is authenticated, but its node id is not
+  /// @param claimed the sender's identity. The ZeroMQ handshake has authenticated its public key,
+  ///   but its node id is only a claim
   Message handleHello(Identity claimed, Message hello);
 }

@@ -20,12 +20,15 @@ import zmq.Msg;
 import zmq.msg.MsgAllocator;
 
 /// Creates and configures a process's ZeroMQ sockets, and provides the one poll in which the event
-/// loop sleeps.
+/// loop sleeps. Connections are encrypted with CURVE, ZeroMQ's security protocol, and authenticated
+/// through ZAP, its authentication protocol.
 ///
 /// Receive queues must never have a high-water mark, because a full queue makes JeroMQ deliver
-/// messages as ciphertext, without metadata (JeroMQ issue 1009). Credit bounds the queues instead.
+/// messages as ciphertext, without metadata (JeroMQ issue 1009). Millrace's own flow control bounds
+/// the queues instead.
 final class Sockets {
-  /// A handshake costs 45 ms of CPU time, so it takes seconds when 64 nodes connect at once.
+  /// The handshake timeout. A handshake costs 45 ms of CPU time, so it takes seconds when 64 nodes
+  /// connect at once.
   private static final int HANDSHAKE_MILLIS = 3000;
 
   /// An upper bound on the bytes that CURVE adds to a frame.
@@ -41,7 +44,8 @@ final class Sockets {
   /// others for seconds.
   private static final int BACKLOG = 1024;
 
-  /// The longest message, ZAP's, has 7 frames.
+  /// The maximum number of frames kept from one message. The longest valid message, a ZAP request,
+  /// has 7.
   private static final int FRAMES = 8;
 
   /// The longest frame from a subscriber. Its handshake needs most of it.
@@ -163,8 +167,8 @@ final class Sockets {
     socket.bind(endpoint(socket, address));
   }
 
-  /// Whether ZeroMQ may have made this routing id: a zero and four more bytes (RFC 23 reserves
-  /// those that begin with a zero).
+  /// Whether this routing id has the form that ZeroMQ generates: a zero byte followed by four more
+  /// bytes. RFC 23 reserves ids that begin with a zero.
   static boolean isGenerated(Bytes route) {
     return route.length() == 1 + Integer.BYTES && route.toArray()[0] == 0;
   }

@@ -6,8 +6,8 @@ import java.util.function.Consumer;
 import org.zeromq.ZMQ.Socket;
 import zmq.Msg;
 
-/// A connection to another process's [Publisher], whose identity CURVE authenticates. Confined to
-/// the event loop thread.
+/// A subscription to another process's [Publisher]. The ZeroMQ handshake authenticates the
+/// publisher's identity. Confined to the event loop thread.
 record Subscription(Socket socket, Consumer<Bytes> listener) {
   /// Processes up to `limit` received messages.
   ///

@@ -19,9 +19,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A [Messenger] over ZeroMQ with CURVE. A single event loop thread owns all sockets, and other
-/// threads submit their messages to it. Requests use this process's outbound connection to a peer
-/// while that is open, and otherwise the peer's inbound connection. See decision 23.
+/// A [Messenger] that exchanges control messages between nodes over ZeroMQ, encrypted with its
+/// CURVE protocol. A single event loop thread owns all sockets, and other threads submit their
+/// messages to it. Requests use this process's outbound connection to a peer while that is open,
+/// and otherwise the peer's inbound connection. See decision 23.
 public final class ZmqMessenger implements Messenger {
   /// The timeout for a message whose response nobody waits for.
   private static final Duration TELL_WITHIN = Duration.ofSeconds(10);
@@ -31,11 +32,14 @@ public final class ZmqMessenger implements Messenger {
 
   private static final long LONGEST_SLEEP_NANOS = Duration.ofSeconds(1).toNanos();
 
-  /// The pause after a poll that returned with nothing to do. JeroMQ's I/O thread writes a signal
-  /// to a pipe and only then counts it, and in between every poll returns immediately. The woken
-  /// loop has often preempted that thread, so without a pause it would spin for its whole time
-  /// slice. The cost is that a message arriving during the pause is delayed until the pause ends.
-  /// JeroMQ's own thread can spin in the same way, which can't be fixed from outside.
+  /// How long the event loop pauses after a poll that returned with nothing to do, to avoid
+  /// spinning.
+  ///
+  /// JeroMQ's I/O thread writes a signal to a pipe and only then counts it. Between those two
+  /// steps, every poll returns immediately. The woken event loop has often preempted the I/O thread
+  /// at that point, so without a pause it would spin for its whole time slice. The cost is that a
+  /// message arriving during the pause is delayed until the pause ends. JeroMQ's own thread can
+  /// spin in the same way, which can't be fixed from outside.
   private static final long BACKOFF_NANOS = 50_000;
 
   private static final Logger LOG = LoggerFactory.getLogger(ZmqMessenger.class);
@@ -83,7 +87,7 @@ public final class ZmqMessenger implements Messenger {
     this.loop = Thread.ofPlatform().daemon().name("messenger").start(this::run);
   }
 
-  /// Where this process listens, if it does.
+  /// Returns the port on which this process listens, or empty if it doesn't listen.
   public Optional<Integer> port() {
     return Optional.ofNullable(inbound).map(InboundConnections::port);
   }
@@ -128,8 +132,9 @@ public final class ZmqMessenger implements Messenger {
     return nextSession == LocalIdentity.NO_SESSION ? LocalIdentity.NO_SESSION : nextSession++;
   }
 
-  /// Assigns a generation to a process that started with [LocalIdentity#NOT_GRANTED]. Its
-  /// connections stay open and start their sessions. Requests that are awaiting a response fail.
+  /// Assigns a generation (the number that the cluster gives each start of a node) to a process
+  /// that started with [LocalIdentity#NOT_GRANTED]. Its connections stay open and start their
+  /// sessions. Requests that are awaiting a response fail.
   public void granted(int generation) {
     inbox.put(() -> {
       nextSession = LocalIdentity.firstSession(generation);
@@ -225,8 +230,8 @@ public final class ZmqMessenger implements Messenger {
       try {
         turn();
       } catch (RuntimeException e) {
-        // Every turn makes progress, so keep going: one malformed message must not silence the
-        // node.
+        // Keep going, because one malformed message must not silence the node. Every iteration
+        // makes progress, so the failure won't repeat forever.
         LOG.error("event=messenger-failed", e);
       }
     }

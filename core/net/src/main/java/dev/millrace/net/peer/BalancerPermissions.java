@@ -16,9 +16,10 @@ import dev.millrace.model.catalog.RecordChange;
 import dev.millrace.wire.catalog.CallCodec;
 import java.util.List;
 
-/// Checks which catalog calls a balancer may make. It may change only jobs, and only under its
-/// epoch. It may access only the general records whose kind begins with `job`, because others hold
-/// secrets. Pure.
+/// Checks which catalog calls a balancer (job scheduler) may make. It may change only jobs, and
+/// only with commands that carry its epoch, so that they are rejected once it has been replaced. Of
+/// the catalog's key-value records, it may access only those whose kind begins with `job`, and read
+/// the records of moves, because others hold secrets. Has no side effects.
 final class BalancerPermissions {
   private static final String JOB_KINDS = "job";
 
@@ -91,8 +92,9 @@ final class BalancerPermissions {
     };
   }
 
-  /// Whether a version is a finished output of a failing job. The balancer may commit it, because
-  /// it could also have published it with the job.
+  /// Whether a version is one of a job's outputs. The balancer commits the finished outputs of a
+  /// failing job individually. That is allowed, because it could also have published them with the
+  /// job.
   private static boolean isOutput(BucketName bucket, VersionId id, Stored stored) {
     return !bucket.equals(BucketName.CATALOG)
         && stored

@@ -19,8 +19,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.function.UnaryOperator;
 
-/// Batches small calls of one procedure to the same node. Each call has its own outcome. The calls
-/// should have small responses and take about equally long. Thread-safe.
+/// Combines small remote calls of one procedure to the same node into batches. Each call still has
+/// its own outcome. The calls should have small responses and take about equally long. Thread-safe.
 final class CallBatches {
   private static final int CALL_BYTES = (int) (16 * ByteUnits.KIB);
   private static final Batcher.Bounds BOUNDS =
@@ -46,8 +46,8 @@ final class CallBatches {
     return procedures.serve(batched, (_, requests) -> inParallel(requests, handler));
   }
 
-  /// Makes a call as [Peers#call] does. It may take a tenth of a second longer, while an earlier
-  /// batch hangs.
+  /// Makes a call as [Peers#call] does. If an earlier batch to the same node hangs, this call may
+  /// wait up to a tenth of a second before it is sent.
   byte[] call(NodeId node, byte[] request, Duration within) {
     if (request.length > CALL_BYTES) {
       return peers.call(node, single, request, within);

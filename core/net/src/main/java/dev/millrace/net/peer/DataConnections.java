@@ -19,10 +19,11 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import javax.net.ssl.SSLContext;
 
-/// The mutual TLS connections to other members' data ports. A connection succeeds only if the peer
-/// authenticates as the requested node. Thread-safe.
+/// The mutual TLS connections to other members' data ports, which serve chunks and calls between
+/// nodes. A connection succeeds only if the peer authenticates as the requested node. Thread-safe.
 public final class DataConnections implements AutoCloseable {
-  /// The connections to one generation of a node at one address.
+  /// The connections to one node at one address. They are replaced when the node restarts, which
+  /// changes its generation.
   private record Pool(Endpoint address, int generation, ConnectionPool connections) {
     boolean reaches(Member member) {
       return generation == member.generation() && address.equals(member.addresses().data());
@@ -49,7 +50,8 @@ public final class DataConnections implements AutoCloseable {
     this.trust = trust;
   }
 
-  /// The context for connections to one node. It is kept, so that sessions are resumed.
+  /// Returns the TLS context for connections to one node. It is cached, so that TLS sessions can be
+  /// resumed.
   public SSLContext context(NodeId node) {
     return contexts.computeIfAbsent(
         node,

@@ -23,15 +23,15 @@ import java.time.Duration;
 import java.util.Optional;
 import javax.net.ssl.SSLContext;
 
-/// The HTTP server on a node's data port, which serves chunks and calls from other nodes.
-/// Thread-safe.
+/// The HTTP server on a node's data port, which serves chunks and remote procedure calls to other
+/// nodes. Thread-safe.
 ///
 /// | path | who may use it | handled by |
 /// |---|---|---|
-/// | `/chunks/…` | the holder of a token | the storage role |
-/// | `/calls/SERVICE/NAME` | a member that the [Service] admits | [Procedures] |
-/// | `/calls/`, upgraded | the same, for each call | [Procedures] |
-/// | `/api/…` | a member that [Service#API] admits, and this node itself | the node's API |
+/// | `/chunks/…` | anyone with an access token for the chunk | the storage role |
+/// | `/calls/SERVICE/NAME` | a member whose roles the [Service] allows | [Procedures] |
+/// | `/calls/`, upgraded to RPC | the same, checked for each call | [Procedures] |
+/// | `/api/…` | a member whose roles [Service#API] allows, and this node itself | the node's API |
 ///
 /// A member is identified by its certificate. It is looked up in the cluster map for every request,
 /// so a removed node is rejected even on an existing connection.

@@ -27,8 +27,8 @@ final class HttpCall {
   private final byte[] request;
   private final long endNanos;
 
-  /// False for batches, which are never resent: a rejection inside the second response would hide
-  /// what the first attempt did.
+  /// Whether the call may be resent on a new connection. A batch of calls may not: if the second
+  /// response rejected one of its calls, that would hide whether the first attempt had executed it.
   private final boolean repeatable;
 
   private boolean sent;

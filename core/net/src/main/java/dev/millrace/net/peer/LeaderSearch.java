@@ -54,7 +54,8 @@ public final class LeaderSearch {
 
   /// Makes a call on the leader.
   ///
-  /// @param within the overall timeout, on the [paced][Clock#paced] clock
+  /// @param within the overall timeout, which is lengthened while this machine is overloaded (see
+  ///   `Clock.paced`)
   /// @throws MillraceException whatever the leader threw; UNAVAILABLE if no master accepted the
   ///   call in time; TIMEOUT if a master may have accepted it
   public <A> A call(Duration within, Attempt<A> attempt) {
@@ -88,7 +89,7 @@ public final class LeaderSearch {
           } else if (e.code() != ErrorCode.NOT_LEADER && e.code() != ErrorCode.UNAVAILABLE) {
             throw inDoubt ? stillInDoubt(e) : e;
           }
-          // Skip an unresponsive master for as long as it has just cost, which gives the others
+          // Skip an unresponsive master for as long as this attempt took, which gives the others
           // time to elect a leader.
           long now = clock.nanoTime();
           if (e.getCause() instanceof IOException && map.with(Role.MASTER).size() > 1) {
@@ -127,8 +128,9 @@ public final class LeaderSearch {
     return master.id().brief() + " at " + master.addresses().host();
   }
 
-  /// Converts a failure to TIMEOUT after an earlier attempt's response was lost. Only a rejection
-  /// of the request itself also applies to that earlier attempt.
+  /// Returns the error to throw if an earlier attempt timed out and may have been executed. The
+  /// error becomes TIMEOUT, unless it rejects the request itself, in which case the earlier attempt
+  /// must have been rejected too.
   private static MillraceException stillInDoubt(MillraceException failure) {
     return CatalogMaster.isOutcome(failure) || failure.code() == ErrorCode.INTERRUPTED
         ? failure

@@ -57,7 +57,8 @@ public final class Procedures {
     return () -> served.remove(procedure.path(), entry);
   }
 
-  /// Serves a control message type that has its own struct, for the callers that `service` admits.
+  /// Registers a handler for a control message type that has its own wire format instead of being a
+  /// procedure call. Only callers that may use `service` can send it.
   public Registration serve(MessageType type, Service service, Handler<Message, Message> handler) {
     Received entry = new Received(service, handler);
     Check.that(received.putIfAbsent(type, entry) == null, "%s twice", type);
@@ -112,7 +113,8 @@ public final class Procedures {
     return service.name().toLowerCase(Locale.ROOT) + "/";
   }
 
-  /// The service that a path begins with, if the caller may use it on this port.
+  /// Returns the service that `path` belongs to, after checking that the caller may use it on this
+  /// port.
   ///
   /// @throws MillraceException ACCESS_DENIED
   public Service admit(NodeId caller, Service.Port port, String path) {

@@ -30,8 +30,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// The client for a cluster's catalog. Each call goes to the leader, and follows it when leadership
-/// changes. A node that is itself a follower serves its own queries from its replica. Thread-safe.
+/// The client for a cluster's catalog (the replicated metadata database). Each call goes to the
+/// leader, and follows it when leadership changes. A node that is itself a follower serves its own
+/// queries from its replica. Thread-safe.
 public final class RemoteCatalog implements Catalog {
   /// Requests and responses are encoded by [CallCodec].
   private static final Codec<byte[]> RAW = new Codec<>(bytes -> bytes, bytes -> bytes);
@@ -43,7 +44,8 @@ public final class RemoteCatalog implements Catalog {
       new Procedure<>(Service.BALANCERS, "catalog", RAW, RAW);
 
   /// The time limit for a query including all retries, and for one attempt of a command on its
-  /// master. It lets a CLI command that started just before report its failure within 15 s.
+  /// master. It is short enough that a CLI command that makes one such call can report a failure
+  /// within 15 s.
   private static final Duration TIMEOUT = Duration.ofSeconds(12);
 
   private final ClusterView view;
@@ -176,8 +178,9 @@ public final class RemoteCatalog implements Catalog {
     }
   }
 
-  /// Expires all read barriers when the responding replica changes. A result may be passed to a
-  /// thread whose barrier belongs to another replica, which may lag.
+  /// Makes every thread's next query check that its replica is up to date (pass a read barrier)
+  /// whenever the responding replica changes. Otherwise this result could be passed to a thread
+  /// that is still reading from another replica, which may lag behind it.
   private synchronized void noteResponseFrom(long replica) {
     if (replica != lastReplica) {
       lastReplica = replica;
@@ -249,8 +252,8 @@ public final class RemoteCatalog implements Catalog {
             ? puts.call(master, call, within)
             : peers.call(master, procedure, call, within);
       } catch (MillraceException e) {
-        // The format in force is supported by all masters, so no other master can have executed
-        // this call.
+        // This master doesn't understand the call. The cluster only uses formats that all masters
+        // support, so no other master can have executed the call either.
         if (e.code() == ErrorCode.HOME_VERSION) {
           throw new MillraceException(
               ErrorCode.UNSUPPORTED,
@@ -258,8 +261,8 @@ public final class RemoteCatalog implements Catalog {
                   .formatted(master.brief()),
               e);
         }
-        // A master with a stale map may reject the caller. That isn't the command's outcome,
-        // because the rejected request may have been a retry of one that was executed.
+        // A master with a stale cluster map may reject the caller. Report TIMEOUT, because the
+        // rejected request may have been a retry of a command that was executed.
         throw e.code().kind() == ErrorCode.Kind.USER ? as(ErrorCode.TIMEOUT, e) : e;
       }
     }

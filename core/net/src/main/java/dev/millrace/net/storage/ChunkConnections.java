@@ -7,7 +7,8 @@ import java.security.SecureRandom;
 import java.util.Optional;
 import javax.net.ssl.SSLContext;
 
-/// The connections, grants and nonce source shared by all chunk requests to one node. Thread-safe.
+/// The state shared by all chunk requests to one storage node: the connections, the source of
+/// grants (tokens with their signing keys) and the source of nonces. Thread-safe.
 final class ChunkConnections implements AutoCloseable {
   final NodeId node;
   final Endpoint address;

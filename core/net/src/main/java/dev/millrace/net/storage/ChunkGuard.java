@@ -11,7 +11,9 @@ import dev.millrace.wire.access.Grant;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 
-/// Authorizes chunk requests to one storage node by checking their tokens. Thread-safe.
+/// Authorizes chunk requests to one storage node. Each request carries a token that a master
+/// issued, and a *proof*: a signature made with the key that belongs to that token. The token and
+/// its key together are a `Grant`. Thread-safe.
 final class ChunkGuard {
   private final TokenKeys keys;
   private final LongSupplier leaderMillis;
@@ -49,8 +51,9 @@ final class ChunkGuard {
     return new Admitted(said, grant);
   }
 
-  /// Looks up only the keys of the previous, current and next hour, so that a client can't make the
-  /// node fetch arbitrarily many keys. A master's clock may already be in the next hour.
+  /// Returns the key that verifies tokens. Keys change hourly, and only those of the previous,
+  /// current and next hour are looked up, so that a client can't make the node fetch arbitrarily
+  /// many keys. The next hour is included because a master's clock may be ahead.
   private Optional<TokenKey> key(int number) {
     int now = TokenIssuer.keyNumber(leaderMillis.getAsLong());
     return Math.abs(number - now) <= 1 ? keys.key(number) : Optional.empty();

@@ -13,9 +13,14 @@ final class ChunkHttp {
   static final String PATH = "/chunks/";
 
   static final String TOKEN = "millrace-token";
+
+  /// The header with the parameters of a request or the outcome in a response, such as
+  /// `frames=0,4`. The prefixes below start its values.
   static final String DETAIL = "millrace-detail";
   static final String CRC = "millrace-crc";
   static final String NONCE = "millrace-nonce";
+
+  /// The header with the signature of a request or response.
   static final String PROOF = "millrace-proof";
 
   /// The header with which a PUT asks for interim responses. Those responses carry it too.
@@ -30,19 +35,21 @@ final class ChunkHttp {
   /// The response detail for a stream that wasn't stored, through no fault of the node.
   static final String DECLINED = "declined";
 
-  /// This prefix is followed by the number of plaintext bytes in a chunk that may still be
-  /// arriving.
+  /// The detail prefix for fetching a chunk that may still be arriving at the node. It is followed
+  /// by the chunk's number of plaintext bytes.
   static final String FORWARD = "forward=";
 
   static final String NO_DETAIL = "-";
 
-  /// This prefix is followed by the number of plaintext bytes in the chunk.
+  /// The detail prefix that is followed by the number of plaintext bytes in the chunk.
   static final String PLAIN = "plain=";
 
-  /// This prefix is followed by the number of chunks in a batch.
+  /// The detail prefix that is followed by the number of chunks in a batch or, in a request to read
+  /// a batch, by their ids.
   static final String BATCH = "batch=";
 
-  /// This prefix is followed by the first frame, a comma, and the number of frames.
+  /// The detail prefix for reading frames (the encrypted blocks of a chunk). It is followed by the
+  /// first frame, a comma, and the number of frames.
   static final String FRAMES = "frames=";
 
   static final int OK = 200;

@@ -29,8 +29,10 @@ import java.util.Map;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
-/// One chunk request to another node, including its retries. Only correctly signed responses are
-/// trusted, and any other response is reported as UNAVAILABLE. Not thread-safe.
+/// One HTTP request for a chunk on another storage node, including its retries. It is authorized by
+/// a `Grant`, a token from the leader with a key that signs both the request and the response. Only
+/// correctly signed responses are trusted, and any other response is reported as UNAVAILABLE. Not
+/// thread-safe.
 final class ChunkRequest {
   private static final int FAILURE_BYTES = (int) (16 * ByteUnits.KIB);
 
@@ -38,7 +40,8 @@ final class ChunkRequest {
   /// rejected, or the node requires TLS.
   private static final int MAX_TRIES = 4;
 
-  /// After a rotation of the master key, a node refuses new tokens until it has the next map.
+  /// The pause before retrying after repeated token rejections. After a master key rotation, a node
+  /// rejects new tokens until it has received the next cluster map.
   private static final Duration NEXT_MAP = Duration.ofMillis(200);
 
   /// Longer bodies are sent by a second thread. On a saturated link, sending blocks on the socket,
@@ -96,7 +99,10 @@ final class ChunkRequest {
     return make();
   }
 
-  /// @param told gets the number of bytes in `into` whenever it grows, before anything is verified
+  /// Like the other `receive`, but reports progress.
+  ///
+  /// @param told called with the number of bytes in `into` whenever it grows, before anything is
+  ///   verified
   SignedSummary.OfResponse receive(byte[] into, IntConsumer told) {
     arrived = told;
     return receive(into);

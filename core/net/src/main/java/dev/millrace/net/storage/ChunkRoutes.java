@@ -41,8 +41,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// The HTTP handler for `/chunks/`, which serves this node's chunks to holders of a token.
-/// Thread-safe.
+/// The HTTP handler for `/chunks/`, which serves this node's chunks to holders of a token from the
+/// leader. A chunk consists of encrypted blocks called *frames*. The request's *detail* header
+/// selects the variant of a read or write, such as a batch or a stream. Thread-safe.
 ///
 /// A request gets memory only after its signature has been verified. From then on, every response
 /// is signed, including errors. A request whose disk hangs keeps its concurrency slot, its buffer
@@ -293,8 +294,9 @@ public final class ChunkRoutes implements HttpHandler {
       respond(ChunkHttp.OK, stored ? ChunkHttp.NO_DETAIL : ChunkHttp.DECLINED, NOTHING);
     }
 
-    /// Forwards a chunk to the next member of a chain. The signature covers no CRC, because the
-    /// frames may not have arrived yet. The writer's trailer supplies the CRC instead.
+    /// Forwards a chunk to the next node in its replication chain. The signature covers no CRC,
+    /// because the frames may not have arrived yet. The writer sends that node the CRC in a trailer
+    /// instead.
     private void forward() {
       Matcher detail = FORWARD.matcher(asked.detail());
       if (!detail.matches()) {

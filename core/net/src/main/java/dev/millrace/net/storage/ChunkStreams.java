@@ -45,11 +45,13 @@ import org.slf4j.LoggerFactory;
 final class ChunkStreams {
   private static final Logger LOG = LoggerFactory.getLogger(ChunkStreams.class);
 
-  /// How long a source may deliver nothing. It is longer than a writer waits for its own input.
+  /// How long the preceding node may deliver nothing. This is longer than a writer waits for its
+  /// own input.
   private static final Duration SOURCE_TIMEOUT = Duration.ofSeconds(3);
 
   private static final int KEPT_ROWS = 256;
 
+  /// One epoch of a volume, during which its members don't change.
   private record Opening(VolumeId volume, long epoch) {}
 
   private final ChunkService chunks;
@@ -66,7 +68,8 @@ final class ChunkStreams {
     this.admission = admission;
   }
 
-  /// Receives and stores a chunk.
+  /// Receives and stores a chunk. Its frames (encrypted blocks) come from the writer or from the
+  /// preceding member of the chain, and its checksum comes in a trailer from the writer.
   ///
   /// @param buffer must be large enough for all the chunk's frames
   /// @return false if the preceding member didn't deliver the chunk, which isn't this node's fault

@@ -25,11 +25,11 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 
 /// Provides access to a cluster's storage nodes: to this node by direct calls, and to the others
-/// over HTTP with tokens from the leader. Thread-safe.
+/// over HTTP with grants (tokens and their signing keys) from the leader. Thread-safe.
 public final class ClusterStorageNodes implements StorageNodes, AutoCloseable {
-  /// The cache key for the connections to one generation of a node at one address. The connections
-  /// are also closed when the node becomes very slow or hangs, so that the writes stuck on it move
-  /// elsewhere.
+  /// The cache key for the connections to a node. When any component changes, the connections are
+  /// closed. `generation` changes when the node restarts. `tooSlow` changes when it becomes very
+  /// slow or hangs, so that the writes stuck on it move elsewhere.
   private record Start(NodeId node, int generation, Endpoint address, boolean tooSlow) {}
 
   private final ClusterView view;
@@ -42,7 +42,7 @@ public final class ClusterStorageNodes implements StorageNodes, AutoCloseable {
   private volatile boolean closed;
 
   /// @param local the chunks of this node, if it has any
-  /// @param tls whether chunks travel under TLS even to nodes that do not ask for it
+  /// @param tls whether to use TLS even to nodes that don't require it
   public ClusterStorageNodes(
       ClusterView view,
       Peers peers,

@@ -17,12 +17,12 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/// Admission control for calls to a node's disks, which also lends each call its buffer.
-/// Thread-safe.
+/// Admission control for calls to a node's disks, which also lends each call its buffer. Buffer
+/// sizes are measured in frames, the fixed-size blocks in which chunks are encrypted. Thread-safe.
 ///
 /// A call to a hung disk keeps its concurrency slot and its buffer. On a node with several disks,
-/// each disk therefore gets at most half of the slots, and must leave enough memory for one large
-/// buffer to the others.
+/// each disk therefore has a *share*: it gets at most half of the slots, and must leave enough
+/// memory for one large buffer to the others.
 public final class DiskAdmission {
   /// How long a call waits for admission. This is shorter than any caller's deadline, so the caller
   /// learns that the node is alive.
@@ -31,7 +31,7 @@ public final class DiskAdmission {
   private static final int MAX_CALLS = ChunkRoutes.MAX_REQUESTS / 2;
 
   /// The limit on early calls, which store a chunk that its writer is still receiving. Each causes
-  /// a second call, in which the next member fetches the chunk.
+  /// a second call, in which the next node in the replication chain fetches the chunk.
   private static final int MAX_EARLY_CALLS = MAX_CALLS / 2;
 
   private static final long RECENT_NANOS = 2 * TIMEOUT.toNanos();
@@ -130,8 +130,8 @@ public final class DiskAdmission {
 
   /// Admits the put of a chunk that its writer is still receiving. Such a put may take long, so it
   /// only gets memory that no other put is waiting for. It must leave enough for one large chunk,
-  /// both in the pool and in its disk's share, even if the next members fetch all such chunks at
-  /// once.
+  /// both in the pool and in its disk's share, even if the next nodes in the replication chains
+  /// fetch all such chunks at once.
   synchronized Optional<Permit> admitEarly(VolumeId volume, int frames) {
     Size size = Size.of(frames);
     int calls = earlyCalls.get() + 1;
@@ -162,6 +162,8 @@ public final class DiskAdmission {
     return shares.computeIfAbsent(disk, _ -> new Semaphore(shareFrames));
   }
 
+  /// Returns how much of a disk's share a call uses. The minimum weight limits a disk to
+  /// `MAX_CALLS` concurrent calls.
   private int weight(Size size) {
     return Math.max(size.frames(), Math.ceilDiv(shareFrames, MAX_CALLS));
   }

@@ -64,7 +64,7 @@ public final class DiskThreads {
     });
   }
 
-  /// Wraps a service so that [#call] makes each of its calls.
+  /// Wraps a service so that each of its calls runs on a platform thread, through [#call].
   public static ChunkService wrap(ChunkService disks) {
     return new Chunks(disks);
   }

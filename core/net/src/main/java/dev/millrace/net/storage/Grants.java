@@ -6,8 +6,8 @@ import dev.millrace.wire.access.Access;
 import dev.millrace.wire.access.Grant;
 import java.time.Duration;
 
-/// Supplies the grants (a token and its signing key) that authorize requests to storage nodes.
-/// Thread-safe.
+/// Supplies the grants that authorize requests to storage nodes. A grant is a token from the
+/// leader, together with the key for signing requests that use it. Thread-safe.
 public interface Grants {
   /// The lifetime of a grant. A storage node subtracts it from a token's expiry to learn when the
   /// token was issued, so all releases in a cluster must use the same value.
@@ -17,7 +17,7 @@ public interface Grants {
   /// which must not outlive the link by more than this.
   Duration VISITOR_LIFETIME = Duration.ofSeconds(5);
 
-  /// How long a grant of this access lasts.
+  /// Returns the lifetime of a grant for the given access.
   static Duration lifetimeOf(Access access) {
     return access.operation() == Access.Operation.READ && access.only().isPresent()
         ? VISITOR_LIFETIME

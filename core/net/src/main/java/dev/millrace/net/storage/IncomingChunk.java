@@ -3,8 +3,8 @@ package dev.millrace.net.storage;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.millrace.base.Waits;
 
-/// Shares the encrypted frames of a chunk that this node is still receiving with the next member of
-/// its replication chain. The frames haven't been verified yet. Thread-safe.
+/// Shares a chunk that this node is still receiving with the next node in its replication chain.
+/// The encrypted bytes haven't been verified yet. Thread-safe.
 final class IncomingChunk {
   private final byte[] buffer;
 

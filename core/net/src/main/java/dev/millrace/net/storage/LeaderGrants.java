@@ -12,8 +12,8 @@ import dev.millrace.wire.access.TransferCalls;
 import java.util.List;
 import java.util.Optional;
 
-/// Fetches grants for whole volumes from the leader, and caches each for half of its lifetime.
-/// Thread-safe.
+/// Fetches grants (tokens and signing keys for storage nodes) for whole volumes from the leader,
+/// and caches each for half of its lifetime. Thread-safe.
 final class LeaderGrants implements Grants {
   private static final int CACHED_GRANTS = 4096;
 

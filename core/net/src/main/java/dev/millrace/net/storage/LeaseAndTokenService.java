@@ -28,11 +28,12 @@ import java.util.OptionalLong;
 import java.util.function.Supplier;
 
 /// The leader's service that issues volume leases, chunk tokens and the keys that verify those
-/// tokens. An instance lasts for one term. Thread-safe.
+/// tokens. An instance lasts for one Raft term. Thread-safe.
 ///
 /// Every member may read encrypted chunks, because repair requires it. Only nodes that may get
-/// leases may write chunks, and only nodes that hold the master keys may delete them. Each catalog
-/// lineage has its own keys, so tokens from masters that a restore has replaced are useless.
+/// leases may write chunks, and only nodes that hold the master keys may delete them. A restore
+/// starts a new *lineage* of the catalog, with its own keys, so tokens from the masters that it
+/// replaced are useless.
 public final class LeaseAndTokenService implements Registration {
   /// The timeout for calls to this service, which is long enough to cover an election.
   static final Duration TIMEOUT = Duration.ofSeconds(14);
@@ -133,8 +134,8 @@ public final class LeaseAndTokenService implements Registration {
     return new TransferCalls.ShortfallResponse(
         leases.shortfall(asked.policy(), asked.volumes()),
         losses.among(asked.chunks()),
-        // Computing `possible()` examines every volume, so it is done only for requests that ask
-        // nothing else.
+        // Finding out whether any chunk may be lost examines every volume, so do it only for
+        // requests that ask nothing else.
         !asked.volumes().isEmpty() || !asked.chunks().isEmpty() || losses.possible());
   }
 

@@ -43,7 +43,7 @@ public final class LocalChunks implements ChunkService {
           new SynchronousQueue<>(),
           Thread.ofPlatform().daemon().name("millrace-disk-", 0).factory());
 
-  /// @param admission shared with the requests of other nodes
+  /// @param admission the admission control, shared with the requests from other nodes
   public LocalChunks(ChunkService disks, DiskAdmission admission) {
     this.disks = disks;
     this.admission = admission;

@@ -73,7 +73,7 @@ public final class RemoteChunks implements ChunkService, AutoCloseable {
 
   private ChunkFeed.Outcome stream(
       ChunkContext context, ChunkFeed feed, Optional<NodeId> source, StreamBody body) {
-    context.progress().restart(); // The wait in the queue is not this node's fault.
+    context.progress().restart(); // Time spent in the local queue isn't the storage node's fault.
     String detail = new StreamDetail(feed.plainBytes(), !feed.isComplete(), source).text();
     try {
       SignedSummary.OfResponse told =

@@ -34,9 +34,10 @@ import java.util.stream.Gatherers;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Fetches volume leases from the leader. A few are cached briefly and used in rotation, so that a
-/// small put needs no extra call. Cached leases are dropped when the cluster map changes or a write
-/// fails. Thread-safe.
+/// Fetches volume leases from the leader. A lease tells a writer which volume (a group of chunks
+/// stored on the same nodes) it may write to, and for how long. A few leases are cached briefly and
+/// used in rotation, so that a small put needs no extra call. Cached leases are dropped when the
+/// cluster map changes or a write fails. Thread-safe.
 public final class RemoteLeases implements VolumeLeases {
   private static final Logger LOG = LoggerFactory.getLogger(RemoteLeases.class);
 
@@ -44,7 +45,8 @@ public final class RemoteLeases implements VolumeLeases {
   private static final int CHUNKS_PER_CALL = 20_000;
   private static final Duration KEPT_FOR = Duration.ofSeconds(2);
 
-  /// Small chunks go to the next volume after this time.
+  /// How long `openShared` keeps sending small chunks to the same volume before it rotates to the
+  /// next one.
   private static final Duration SHARED_FOR = Duration.ofMillis(250);
 
   private static final long RENEWAL_MILLIS = 1000;

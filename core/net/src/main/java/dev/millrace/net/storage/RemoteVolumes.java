@@ -18,16 +18,17 @@ import dev.millrace.wire.volume.VolumePart;
 import java.time.Duration;
 import java.util.List;
 
-/// The client through which the leader manages another node's volumes. Every request carries the
-/// leader's fencing token. Thread-safe.
+/// The client through which the leader manages another node's volumes (groups of chunks). Every
+/// request carries the leader's fencing token, which lets the node reject requests from a leader
+/// that has been replaced. Thread-safe.
 public final class RemoteVolumes implements VolumeService {
-  /// The time limit for orders that a writer may be waiting for.
+  /// The time limit for requests that a writer may be waiting for.
   private static final Duration SHORT_TIMEOUT = Duration.ofSeconds(4);
 
-  /// The time limit for orders that read an index.
+  /// The time limit for requests that read a volume's index.
   private static final Duration LISTING_TIMEOUT = Duration.ofSeconds(10);
 
-  /// The time limit for orders that move or delete bytes.
+  /// The time limit for requests that move or delete data.
   private static final Duration LONG_TIMEOUT = Duration.ofMinutes(1);
 
   private final NodeId node;
@@ -83,6 +84,8 @@ public final class RemoteVolumes implements VolumeService {
         .chunks();
   }
 
+  /// Returns the chunks that the node actually stores in a volume. To keep the messages small, it
+  /// sends only hashes of the expected set, and the node responds with the differences.
   @Override
   public ChunkSet census(VolumeId volume, ChunkSet expected) {
     List<Long> hashes = expected.hashes();

@@ -14,7 +14,8 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
-/// Rejects replayed requests to a storage node by remembering their nonces, in bounded memory.
+/// Rejects replayed chunk requests to a storage node by remembering their nonces, in bounded
+/// memory. Each request carries a nonce and a short-lived access token that a master has issued.
 /// Thread-safe.
 ///
 /// A nonce is forgotten only by *retiring* its token, which is rejected from then on. The client
@@ -23,8 +24,8 @@ import java.util.function.LongSupplier;
 /// - if there are too many nonces, and the token has expired or has the most nonces;
 /// - if there are too many tokens, and it is the first to expire;
 /// - if it was issued before this process started, because an earlier process may have seen its
-///   nonces. This rule compares clocks. It is needed for tokens from earlier releases, which
-///   contain no generation.
+///   nonces. This rule compares clocks. It is needed for tokens from earlier releases, which don't
+///   record the node start (generation) that they were issued for.
 ///
 /// Tokens are identified by their expiry time, so tokens that expire in the same millisecond are
 /// retired together.
@@ -32,7 +33,8 @@ final class ReplayFilter {
   /// This many nonces take about 7 MiB.
   static final int MAX_NONCES = 131_072;
 
-  /// This many tokens take about 2 MiB. A write plan has a token for each chunk.
+  /// This many tokens take about 2 MiB. A client that uploads directly to the storage nodes uses a
+  /// separate token for each chunk.
   static final int MAX_TOKENS = 8192;
 
   enum Verdict {

@@ -8,9 +8,10 @@ import dev.millrace.wire.access.Grant;
 import java.security.MessageDigest;
 import java.util.HexFormat;
 
-/// The signed summary of a chunk request or response. The signature, called the *proof*, is the
-/// HMAC of the summary's text under the grant's proof key. An eavesdropper who sees a token can
-/// therefore neither use it nor forge the node's response.
+/// The signed summary of a chunk request or response. A master gives the client a [Grant], which
+/// consists of an access token and a secret proof key. The signature, called the *proof*, is the
+/// HMAC of the summary's text under that key. An eavesdropper who sees a token can therefore
+/// neither use it nor forge the node's response.
 sealed interface SignedSummary {
   /// The fields, with a space between them.
   String text();

@@ -13,9 +13,10 @@ import java.time.Duration;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
-/// Sends a feed's frames and its [StreamTrailer] as a request body. It sends on a separate thread,
-/// so that the request's thread can read the member's progress reports in the meantime. Only the
-/// request's thread may call its methods.
+/// The body of a request that streams one chunk to a storage node (a *member* of the chunk's
+/// volume). It sends the chunk's encrypted frames as a [ChunkFeed] supplies them, followed by a
+/// [StreamTrailer]. It sends on a separate thread, so that the request's thread can read the
+/// member's progress reports in the meantime. Only the request's thread may call its methods.
 final class StreamBody {
   private static final Duration WAIT_STEP = Duration.ofMillis(500);
 
@@ -74,7 +75,8 @@ final class StreamBody {
         progress.note();
       }
     }
-    // The first shards of a stripe end long before their chunk does.
+    // With erasure coding, the first shards are complete long before their chunk is. Send padding
+    // until the trailer is known, to show that the writer is alive.
     while (!feed.await(frames, WAIT_STEP)) {
       if (feed.isStalled()) {
         return false;

@@ -9,10 +9,12 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// The detail header of a streaming PUT, such as `stream=8388608,early,from=NODE`.
+/// The `Millrace-Detail` header of a PUT that streams a chunk to a storage node, such as
+/// `stream=8388608,early,from=NODE`.
 ///
-/// @param early whether the writer is still receiving the chunk
-/// @param source the member from which to fetch the frames, or empty if they are in the body
+/// @param early whether the writer is still receiving the chunk from its own source
+/// @param source another storage node from which to fetch the chunk's encrypted frames, or empty if
+///   they are in the request body
 record StreamDetail(int plainBytes, boolean early, Optional<NodeId> source) {
   private static final Pattern FORM =
       Pattern.compile("stream=([1-9]\\d{0,6})(,early)?(?:,from=([0-9a-f]{16})([0-9a-f]{16}))?");

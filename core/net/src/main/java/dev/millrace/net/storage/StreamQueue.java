@@ -11,14 +11,17 @@ import java.util.Deque;
 import java.util.List;
 import java.util.function.Supplier;
 
-/// Limits the bytes that this process has in flight to one node. Further streams wait in order of
-/// arrival. Thread-safe.
+/// Limits the number of chunks that this process is streaming to one storage node at a time.
+/// Further streams wait in order of arrival. Thread-safe.
 ///
-/// Only complete chunks count, because the others travel no faster than their writers receive them.
-/// If the network link can't keep up, those become complete too, and then no new stream starts.
+/// A stream can start before the writer has received all of its chunk. Only chunks that the writer
+/// has completely received count towards the limit, because the others can't be sent faster than
+/// they arrive. If the network link can't keep up, those become complete too, and then no new
+/// stream starts.
 final class StreamQueue {
-  /// This is more than a single writer has in flight. Many more connections would starve each other
-  /// on a slow link, and crowd out heartbeats and small requests.
+  /// The maximum number of complete chunks in flight, which is more than a single writer has. Many
+  /// more connections would starve each other on a slow link, and crowd out heartbeats and small
+  /// requests.
   static final int MAX_COMPLETE = 6;
 
   private final NodeId node;

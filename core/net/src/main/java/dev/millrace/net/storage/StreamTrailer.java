@@ -12,8 +12,8 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.zip.CRC32C;
 
-/// The trailer of a streamed chunk, which contains the data that the writer knows only once the
-/// chunk is complete.
+/// The trailer of a chunk that is streamed to a storage node. It carries the data that the writer
+/// knows only once the chunk is complete: the chunk's recovery header, and a signed checksum.
 ///
 /// ```
 /// up to 4,096 zero bytes, which show that the writer is alive
@@ -22,8 +22,8 @@ import java.util.zip.CRC32C;
 /// the signature (64 hex digits) of: END, chunk, detail, that length, CRC, request nonce
 /// ```
 ///
-/// The CRC32C covers the encrypted frames and then the header. Each member thus verifies its bytes
-/// against the writer's, even if another member forwarded them.
+/// The CRC32C covers the encrypted frames and then the header. Each storage node thus verifies its
+/// bytes against the writer's, even if another node forwarded them.
 final class StreamTrailer {
   static final byte PADDING = 0;
   private static final byte MARK = 1;

@@ -13,7 +13,8 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
-/// Issues chunk tokens on a master. Thread-safe.
+/// Runs on a master, and issues the short-lived tokens with which clients and nodes access chunks
+/// on a storage node. Thread-safe.
 ///
 /// Each storage node has its own key for each hour. The key is the HKDF-SHA256 of the masters'
 /// secret, with `millrace token v1`, the hour number and the node id as info. A new leader can
@@ -54,9 +55,10 @@ public final class TokenIssuer {
     return new TokenKey(Hmac.derive(secret, info));
   }
 
-  /// Issues a grant for an access to one storage node.
+  /// Issues a grant, which is a signed token and its proof key, for an access to one storage node.
   ///
-  /// @param generation that node's generation
+  /// @param generation the number of that node's current start, so that the token isn't valid after
+  ///   a restart
   /// @param lifetime counted from now; at most [#LONGEST_LIFETIME]
   public Grant grant(NodeId node, int generation, Access access, NodeId client, Duration lifetime) {
     Check.that(lifetime.compareTo(LONGEST_LIFETIME) <= 0, "a token for %s", lifetime);

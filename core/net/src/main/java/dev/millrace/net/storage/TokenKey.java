@@ -10,8 +10,8 @@ import java.security.MessageDigest;
 import java.util.Arrays;
 import java.util.Optional;
 
-/// The key that one storage node shares with the masters for an hour. Its holder can issue tokens
-/// for that node only. `toString` doesn't reveal the key.
+/// The key that signs chunk access tokens, which one storage node shares with the masters for an
+/// hour. Its holder can issue tokens for that node only. `toString` doesn't reveal the key.
 ///
 /// @param value 32 bytes
 public record TokenKey(Bytes value) {
@@ -21,7 +21,8 @@ public record TokenKey(Bytes value) {
     Check.that(value.length() == Hmac.BYTES, "key of %d bytes", value.length());
   }
 
-  /// Signs a token by appending its HMAC, and returns the resulting grant.
+  /// Signs a token by appending its HMAC. Returns a grant, which is the signed token together with
+  /// the proof key that its holder uses to sign requests.
   Grant grant(ChunkToken token) {
     byte[] said = token.encode();
     byte[] proven = Arrays.copyOf(said, ChunkToken.ENCODED_BYTES + Hmac.BYTES);

@@ -2,7 +2,7 @@ package dev.millrace.net.storage;
 
 import java.util.Optional;
 
-/// Supplies the hourly keys with which one storage node verifies tokens. Thread-safe.
+/// Supplies the hourly keys with which one storage node verifies chunk access tokens. Thread-safe.
 @FunctionalInterface
 public interface TokenKeys {
   /// Returns the key with this number, or empty if the node doesn't have it and can't obtain it.

@@ -11,6 +11,8 @@ import java.nio.ByteBuffer;
 /// @param salt derived from that key, so that a master that was removed before a rotation can't
 ///   issue tokens
 public record TokenSecret(Bytes ofMasters, int masterKey, Bytes salt) {
+  /// Creates the token issuer for this secret. `lineage` increases when the catalog is restored or
+  /// recovered. It is mixed into the keys, so earlier tokens are no longer valid afterwards.
   TokenIssuer issuer(long lineage, Clock clock) {
     byte[] info =
         ByteBuffer.allocate(salt.length() + Long.BYTES)

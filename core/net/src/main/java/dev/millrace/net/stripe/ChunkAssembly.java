@@ -14,8 +14,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/// Reconstructs one chunk from whatever remains of it: a whole copy, or enough shards of one
-/// policy. Not thread-safe.
+/// Reconstructs one chunk from whatever remains of it: a whole copy, or enough erasure-coded shards
+/// of the same storage policy. Not thread-safe.
 public final class ChunkAssembly {
   private final Map<StoragePolicy.Erasure, Map<ChunkId, EncryptedChunk>> shards = new HashMap<>();
 
@@ -77,7 +77,8 @@ public final class ChunkAssembly {
     if (all.size() <= needed) {
       return all.size() == needed ? StripeCoder.join(all) : Optional.empty();
     }
-    // One shard has wrong bytes despite valid checksums, so try leaving out each in turn.
+    // The first attempt failed, so some shard has wrong bytes despite valid checksums. Try leaving
+    // out each shard in turn.
     for (EncryptedChunk suspect : all) {
       Optional<EncryptedChunk> whole =
           StripeCoder.join(

@@ -17,12 +17,14 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Splits encrypted chunks into shards, and joins them again. No key is needed, because parity is
-/// computed over the ciphertext, with shorter shards padded with zeros. Thread-safe. See decision
-/// 57.
+/// Splits encrypted chunks into erasure-coded shards, and joins them again. A chunk's k data shards
+/// and its parity shards form a *stripe*, and any k of them are enough to rebuild the chunk. No key
+/// is needed, because parity is computed over the ciphertext, with shorter shards padded with
+/// zeros. Thread-safe. See decision 57.
 ///
 /// A shard has the same format as a chunk, so volumes store, verify and scrub it in the same way.
-/// An empty data shard is stored as one byte, so that every member has a record of every chunk.
+/// An empty data shard is stored as one byte, so that every node of the volume has a record of
+/// every chunk.
 public final class StripeCoder {
   private static final Logger LOG = LoggerFactory.getLogger(StripeCoder.class);
   private static final Map<StoragePolicy.Erasure, ReedSolomon> CODES = new ConcurrentHashMap<>();
@@ -92,9 +94,10 @@ public final class StripeCoder {
     return shards;
   }
 
-  /// Restores `length` bytes of one shard from the same part of k others.
+  /// Restores `length` bytes of one shard from the same byte range of k other shards.
   ///
-  /// @param sources the positions of `inputs`
+  /// @param sources the index in the stripe of each of `inputs`
+  /// @param wanted the index of the shard to restore
   public static void restore(
       StoragePolicy.Erasure policy,
       int[] sources,

@@ -17,14 +17,17 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 
-/// The balancer's side of its sessions with one worker host. It numbers outgoing directives and
-/// incoming events, so that each is applied exactly once and in order, even if messages are lost,
-/// duplicated or delayed. At most one batch is unacknowledged at a time. Pure; not thread-safe.
+/// The balancer's (job scheduler's) side of its sessions with one host, which is a node with
+/// workers. The balancer sends directives, such as starting or cancelling a task, and the host
+/// responds with events, such as task results. This class numbers both, so that each is applied
+/// exactly once and in order, even if messages are lost, duplicated or delayed. At most one batch
+/// of directives is unacknowledged at a time. It does no I/O, and is not thread-safe.
 final class BalancerSession {
   /// How long a host may delay its acknowledgement, to send the results of short tasks with it.
   static final int LINGER_MILLIS = 2;
 
-  /// A batch is full once its directives, inputs and extents add up to this number.
+  /// A batch is full once its directives, their inputs and the chunks of those inputs add up to
+  /// this number.
   static final int BATCH_ENTRIES = 512;
 
   /// How many directives are queued for a host that doesn't respond. Dropping the rest only makes

@@ -8,8 +8,8 @@ import dev.millrace.wire.task.WorkerStatus;
 import java.util.List;
 import java.util.Optional;
 
-/// A thread-safe, blocking wrapper around a [BalancerSession]. It calls no other code while it
-/// holds its lock.
+/// A thread-safe, blocking wrapper around a [BalancerSession], which sequences the job scheduler's
+/// messages to one node with workers. It calls no other code while it holds its lock.
 final class BlockingSession {
   @GuardedBy("this")
   private final BalancerSession state;

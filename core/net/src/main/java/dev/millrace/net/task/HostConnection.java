@@ -31,11 +31,12 @@ import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Runs the threads that connect a balancer to one worker host. One thread sends batches, another
-/// polls, and each result that refers to chunks is verified on its own thread. Thread-safe.
+/// Runs the threads that connect a balancer (job scheduler) to one host, which is a node with
+/// workers. One thread sends batches of directives, such as task orders, and another polls for
+/// events. Each task result that refers to chunks is verified on its own thread. Thread-safe.
 ///
 /// The threads are never interrupted. A call to this node runs on the caller's thread and may read
-/// a volume, and an interrupt would close that volume's channel for all its users.
+/// a volume, and an interrupt would close that volume's file channel for all its users.
 final class HostConnection implements Registration {
   /// A batch that is not acknowledged in this time is sent again.
   private static final Duration ACKNOWLEDGE_WITHIN = Duration.ofSeconds(1);
@@ -91,8 +92,7 @@ final class HostConnection implements Registration {
     }
   }
 
-  /// Waits until the host's workers have been offered, or the host has turned out to be
-  /// unresponsive.
+  /// Waits until the host has reported its workers, or has turned out to be unresponsive.
   void awaitKnown(long nanos) throws InterruptedException {
     var _ = known.await(nanos, TimeUnit.NANOSECONDS);
   }
@@ -201,7 +201,8 @@ final class HostConnection implements Registration {
     try {
       Optional<MillraceException> rejection = rejection(result.job(), result.report().result());
       if (rejection.isPresent()) {
-        // Chunks that are not the task's own must not be freed.
+        // ACCESS_DENIED means that the result lists chunks that aren't the task's own. Those must
+        // not be freed, so release the attempt instead of discarding it.
         blockingSession.add(
             rejection.get().code() == ErrorCode.ACCESS_DENIED
                 ? new WorkerDirective.Release(result.worker(), List.of(attempt))

@@ -20,8 +20,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 
-/// A worker host's side of a session: the events that it has sent to one balancer, and those that
-/// it still has to send. Pure; not thread-safe.
+/// The side of a session that runs on a host, which is a node with workers. It tracks the events,
+/// such as task results, that the host has sent to one balancer (job scheduler), and those that it
+/// still has to send. It does no I/O, and is not thread-safe.
 ///
 /// Events arise only from requests and from running attempts, so the queue stops growing when the
 /// balancer is gone.
@@ -73,14 +74,14 @@ final class HostSession {
     return fresh;
   }
 
-  /// Queues an event if a worker is new or its offer has changed.
+  /// Queues an event if a worker is new, or if its offer (its capacity and programs) has changed.
   ///
   /// @param inventory supplies the attempts that the worker holds; called only for a new worker
   void offer(WorkerOffer offer, Supplier<List<HeldAttempt>> inventory) {
     WorkerOffer before = offers.put(offer.node(), offer);
     if (before == null) {
-      // The balancer has decided on its own attempts of earlier sessions: it has their results, or
-      // it has discarded them.
+      // Report only the attempts of earlier balancers. This balancer has dealt with its own
+      // attempts from earlier sessions: it has their results, or it has discarded them.
       inventory.get().stream()
           .filter(held -> held.attempt().epoch() != epoch)
           .forEach(held -> hold(offer.node(), held));

@@ -26,9 +26,9 @@ import java.util.OptionalLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The balancer's view of one member's workers, built from the host's responses and the cluster
-/// map. Thread-safe. Its lock orders the notifications to the balancer, and no call from the
-/// balancer needs that lock.
+/// The balancer's (job scheduler's) view of the workers on one node, called a host. It is built
+/// from the host's responses and the cluster map. A worker is *offered* once the host has reported
+/// it as available for tasks.
 ///
 /// ```
 ///           response             suspect in the map, or polls fail
@@ -37,6 +37,9 @@ import org.slf4j.LoggerFactory;
 ///     └───────────────────┴──────────────────────────────────────────────┘
 ///        lost in the map, polls fail for long, or the process has restarted
 /// ```
+///
+/// Thread-safe. Its lock orders the notifications to the balancer, and no call from the balancer
+/// needs that lock.
 final class RemoteHost {
   /// The balancer suspects a host whose polls have failed for this long. The cluster map isn't
   /// enough, because the leader may still hear from a host that the balancer can't reach.
@@ -61,7 +64,8 @@ final class RemoteHost {
   @GuardedBy("this")
   private final Map<NodeId, RemoteWorker> workers = new HashMap<>();
 
-  /// The attempts of the worker whose first offer comes next.
+  /// The attempts that a new worker already holds. The host reports them just before that worker's
+  /// first offer, so they are collected here until the offer arrives.
   @GuardedBy("this")
   private final List<HeldAttempt> inventory = new ArrayList<>();
 
@@ -245,9 +249,9 @@ final class RemoteHost {
     blockingSession.restart(shared.sessions().incrementAndGet());
   }
 
-  /// Handles a worker's departure. A member's own worker leaves only when its node shuts down
-  /// cleanly. Its attempts are failed before it is reported as lost, so that the balancer doesn't
-  /// blame their programs.
+  /// Handles a worker's departure. Unlike an external (foreign) worker that connects through a
+  /// gateway, a node's own worker leaves only when the node shuts down cleanly. Its attempts are
+  /// failed before it is reported as lost, so that the balancer doesn't blame their programs.
   @GuardedBy("this")
   private void leave(NodeId node) {
     RemoteWorker worker = workers.get(node);

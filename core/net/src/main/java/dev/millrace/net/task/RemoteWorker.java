@@ -30,11 +30,11 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/// A proxy for a worker in another process, which lives from the worker's first offer until it is
-/// lost. It translates calls into directives, and tracks the worker's attempts from the host's
-/// events. Thread-safe.
+/// The balancer's (job scheduler's) proxy for a worker in another process. It exists from when the
+/// worker first offers to run tasks until it is lost. It translates calls into directives for the
+/// worker's node, and tracks the worker's task attempts from that node's events. Thread-safe.
 final class RemoteWorker implements Worker {
-  /// An attempt that the worker has. Guarded by the [RemoteWorker].
+  /// An attempt that is running or waiting on the worker. Guarded by the [RemoteWorker].
   private static final class InFlight {
     private final HeldAttempt held;
     private TaskStatus status;

@@ -19,9 +19,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// The workers of a cluster, for the primary balancer of one epoch. It keeps a connection to every
-/// member that is a worker, and to every gateway, because those host foreign workers. Thread-safe.
-/// See decision 34.
+/// Gives the primary balancer (job scheduler) access to a cluster's workers, for one epoch, which
+/// is the period during which that balancer is the primary. It keeps a connection to every member
+/// that is a worker, and to every gateway, because external programs and volunteers connect there
+/// to act as workers. Thread-safe. See decision 34.
 public final class RemoteWorkers implements Workers, Registration {
   private static final Duration KNOWN_WITHIN = Duration.ofSeconds(1);
 

@@ -23,9 +23,9 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/// Carries a balancer's requests to worker hosts. Requests normally go to the control port. They
-/// use the data port if the request or its response is too large, or while the control port isn't
-/// connected. Thread-safe.
+/// Carries the requests of a balancer (job scheduler) to hosts, which are the nodes with workers.
+/// Requests normally go to a host's ZeroMQ control port. They use its HTTP data port if the request
+/// or its response is too large, or while the control port isn't connected. Thread-safe.
 public final class TaskTransport {
   /// The timeout for a body that is too large for the control port.
   private static final Duration LARGE_WITHIN = Duration.ofSeconds(15);
@@ -107,7 +107,7 @@ public final class TaskTransport {
     }
   }
 
-  /// Asks one worker about a program. Fails as [Peers].
+  /// Asks one worker about a program. Fails as the calls of [Peers] do.
   <Q, A> A ask(WorkerOffer worker, Procedure<WorkerCalls.Addressed<Q>, A> procedure, Q question) {
     return peers.call(
         worker.host(),
@@ -116,7 +116,7 @@ public final class TaskTransport {
         QUESTION_WITHIN);
   }
 
-  /// Asks one worker for its running tasks. Fails as [Peers].
+  /// Asks one worker for its running tasks. Fails as the calls of [Peers] do.
   List<RunningTask> running(WorkerOffer worker, WorkerCalls.TasksRequest request) {
     return peers.call(
         worker.host(),

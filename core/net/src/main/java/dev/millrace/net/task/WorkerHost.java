@@ -39,13 +39,17 @@ import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Serves this process's workers to the primary balancer, and obeys only the highest epoch that it
-/// has seen. It only responds to requests, so it needs no thread and doesn't have to know where the
-/// primary is. Thread-safe.
+/// Serves this process's workers to the primary balancer (the active job scheduler). The balancer
+/// sends *batches* of directives, such as starting or cancelling a task attempt, and *polls* for
+/// events, such as results. Each new primary has a higher epoch, and this class obeys only the
+/// highest epoch that it has seen. It only responds to requests, so it needs no thread and doesn't
+/// have to know where the primary is. Thread-safe.
 public final class WorkerHost implements Registration {
   private static final Logger LOG = LoggerFactory.getLogger(WorkerHost.class);
 
   private final NodeId self;
+
+  /// A random, non-zero id of this process, by which the balancer detects a restart.
   private final long process;
   private final Map<NodeId, Worker> workers = new ConcurrentHashMap<>();
   private final AtomicLong refused = new AtomicLong();
@@ -104,7 +108,7 @@ public final class WorkerHost implements Registration {
         });
   }
 
-  /// The attempts that are under way at its workers.
+  /// The task attempts that are in progress at all of this host's workers.
   public List<TaskStatus> status() {
     return workers.values().stream().flatMap(worker -> worker.status().stream()).toList();
   }
@@ -118,7 +122,7 @@ public final class WorkerHost implements Registration {
     try {
       return worker(node).describe(request.program(), request.options());
     } finally {
-      wakePolls(); // A test of the sandbox changes the offer.
+      wakePolls(); // Describing may test the sandbox, which changes the worker's offer.
     }
   }
 
@@ -248,7 +252,8 @@ public final class WorkerHost implements Registration {
     if (attempt.epoch() == current.epoch()) {
       worker.discard(List.of(attempt));
     } else {
-      // Only the balancer that ordered it can know that its result never went to the catalog.
+      // An earlier balancer ordered this attempt and may have recorded its result in the catalog,
+      // so keep the result's chunks.
       worker.cancel(attempt);
       worker.release(List.of(attempt));
     }

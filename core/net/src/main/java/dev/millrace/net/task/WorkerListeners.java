@@ -36,7 +36,8 @@ final class WorkerListeners {
     return () -> listeners.remove(listener);
   }
 
-  /// Announces a new worker, or a worker's changed offer.
+  /// Announces a new worker, or a change in a worker's offer (its advertised capacity and
+  /// capabilities).
   ///
   /// @return false if a different worker has the same id
   synchronized boolean offer(Worker worker) {
@@ -59,7 +60,8 @@ final class WorkerListeners {
     listeners.forEach(listener -> listener.lost(node));
   }
 
-  /// Counts an invalid message from a host, which isn't passed on to the listeners.
+  /// Counts and logs an invalid message from the node that hosts a worker. Such a message isn't
+  /// passed on to the listeners.
   void refuse(NodeId host, String reason) {
     long count = refused.incrementAndGet();
     if (Long.bitCount(count) == 1) { // Log at powers of two, to prevent a flood.

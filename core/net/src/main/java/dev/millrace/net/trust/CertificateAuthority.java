@@ -101,7 +101,7 @@ public final class CertificateAuthority {
         new Credential(pair.getPrivate(), List.of(certificate)), false, clock, random);
   }
 
-  /// The authority's key, to be kept, and its certificate, to be trusted.
+  /// Returns the authority's private key and its certificate.
   public Credential credential() {
     return own;
   }
@@ -124,7 +124,7 @@ public final class CertificateAuthority {
     return chain;
   }
 
-  /// A fresh key of a node, certified.
+  /// Generates a new key for a node, and issues a certificate for it.
   public Credential newCredential(Identity identity) {
     KeyPair pair = newKeyPair(random);
     return new Credential(pair.getPrivate(), certify(identity, pair.getPublic()));

@@ -42,7 +42,7 @@ public final class Der {
     }
   }
 
-  /// A private key in PKCS #8, with its certificates.
+  /// Decodes a private key in PKCS #8, together with its certificate chain.
   public static Credential credential(Bytes key, List<Bytes> chain) {
     try {
       return new Credential(

@@ -67,7 +67,7 @@ public record Identity(ClusterId cluster, NodeId node, Bytes curveKey) {
     return new Identity(cluster, member.id(), member.curveKey());
   }
 
-  /// Whether the map has this node with this key.
+  /// Whether the cluster map lists this node with this CURVE key.
   public boolean isIn(ClusterMap map) {
     return cluster.equals(map.cluster())
         && map.member(node).filter(member -> member.curveKey().equals(curveKey)).isPresent();

@@ -27,10 +27,10 @@ import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedTrustManager;
 
-/// A TLS trust manager that verifies a peer by its certificate alone. The certificate must chain to
-/// one authority, be currently valid, and belong to an admitted node. Addresses and host names are
-/// ignored, because nodes move. There are no revocation lists: a removed node is simply no longer
-/// admitted. Thread-safe.
+/// A TLS trust manager that verifies a peer node by its certificate alone. The certificate must
+/// chain to one authority, be currently valid, and belong to an *admitted* node, meaning one that
+/// the given predicate accepts. Addresses and host names are ignored, because nodes move. There are
+/// no revocation lists: a removed node is simply no longer admitted. Thread-safe.
 public final class PeerTrust extends X509ExtendedTrustManager {
   private final X509Certificate authority;
   private final Function<X509Certificate, Date> moment;

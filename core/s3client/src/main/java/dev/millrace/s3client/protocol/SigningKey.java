@@ -37,7 +37,7 @@ public final class SigningKey {
     }
   }
 
-  /// The SHA-256 of a text whose characters are bytes, in hexadecimal digits.
+  /// Returns the SHA-256 of a string in which each character represents one byte, in hexadecimal.
   public static String sha256(String text) {
     return Text.hex(Hasher.digest("SHA-256").finish(text.getBytes(ISO_8859_1)));
   }

@@ -90,7 +90,7 @@ public record XmlElement(String name, String text, List<XmlElement> children) {
     return children.stream().filter(it -> it.name.equals(child)).toList();
   }
 
-  /// The child with this name, of which there must not be several.
+  /// Returns the child with this name, if any. Fails if there are several.
   public Optional<XmlElement> optional(String child) {
     List<XmlElement> found = all(child);
     if (found.size() > 1) {
@@ -136,8 +136,8 @@ public record XmlElement(String name, String text, List<XmlElement> children) {
     return this;
   }
 
-  /// Throws NotImplemented if one of these children requests a feature, and drops those that are
-  /// empty or `false`.
+  /// Handles children that stand for unsupported features. Throws NotImplemented if a child with
+  /// one of these names requests its feature, and drops those that are empty or `false`.
   public XmlElement withoutFeatures(String... names) {
     List<XmlElement> rest = new ArrayList<>();
     for (XmlElement child : children) {

@@ -92,7 +92,8 @@ public final class XmlWriter {
     return value.isPresent() ? add(name, value.get().toString()) : this;
   }
 
-  /// Adds text to the open element. Control characters become references, as at AWS.
+  /// Adds text to the open element. As at AWS, control characters are written as numeric character
+  /// references.
   public XmlWriter text(String value) {
     return write(() -> {
       int start = 0;

@@ -9,7 +9,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Reads lifecycle rules.
+/// Parses and validates the XML of S3 lifecycle rules, which expire objects, old versions and
+/// unfinished uploads.
 public final class LifecycleXml {
   private static final int MAX_TAGS = 10;
 

@@ -8,7 +8,8 @@ import dev.millrace.s3client.protocol.XmlElement;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Reads the settings of object lock.
+/// Parses the XML of S3 object lock settings: a bucket's default retention, and the retention of
+/// one version.
 public final class LockXml {
   private static final int MAX_YEARS = 100;
   private static final int MAX_DAYS = 36_500;

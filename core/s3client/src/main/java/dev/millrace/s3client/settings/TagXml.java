@@ -7,7 +7,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Reads and checks tags.
+/// Parses the XML of S3 tags, and checks tags against S3's limits.
 public final class TagXml {
   private static final int KEY_CHARS = 128;
   private static final int VALUE_CHARS = 256;

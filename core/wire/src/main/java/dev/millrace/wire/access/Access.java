@@ -9,9 +9,10 @@ import dev.millrace.wire.volume.RecordLayout;
 import java.util.Arrays;
 import java.util.Optional;
 
-/// One permitted operation on the chunks of a volume.
+/// One operation that a chunk token permits on the chunks of a volume.
 ///
-/// @param epoch the volume's epoch. Its members reject writes that carry an older one
+/// @param epoch the version number of the volume's catalog entry. Storage nodes reject writes that
+///   carry an older one
 /// @param only the single chunk to which the permission applies, or absent for any chunk in the
 ///   volume
 /// @param mostBytes the maximum size of the request body

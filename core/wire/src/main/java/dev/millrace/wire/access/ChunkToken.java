@@ -44,15 +44,16 @@ public record ChunkToken(Access access, NodeId client, int start, int keyNumber,
     Check.that(start >= 0 && start <= MARKS, "mark %d", start);
   }
 
-  /// Reduces a generation to a one-byte mark, from 1 to 255. Any 255 consecutive generations have
-  /// distinct marks.
+  /// Reduces a node's generation, a number that is different for each of its starts, to a one-byte
+  /// mark from 1 to 255. Any 255 consecutive generations have distinct marks.
   public static int markOf(int generation) {
     return 1 + Math.floorMod(generation, MARKS);
   }
 
-  /// Whether the token could have been issued for the current run of its storage node.
+  /// Whether the token could have been issued since its storage node last started.
   ///
-  /// @param generation the node's generation, or 0 until its start has been granted
+  /// @param generation the number of the node's current start, or 0 until the leader has assigned
+  ///   it
   public boolean matchesNodeRun(int generation) {
     return start == 0 || (generation > 0 && start == markOf(generation));
   }

@@ -2,5 +2,6 @@ package dev.millrace.wire.access;
 
 import dev.millrace.model.NodeId;
 
-/// An access that a caller requests on one storage node.
+/// A request for permission to access chunks on one storage node. The leader answers it with a
+/// `Grant`.
 public record ChunkUse(NodeId node, Access access) {}

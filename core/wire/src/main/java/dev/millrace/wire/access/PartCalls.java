@@ -13,7 +13,9 @@ import dev.millrace.wire.proto.PartMessages;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The calls by which popular files are spread over the caches of storage nodes. See decision 56.
+/// The calls by which files that are often downloaded through share links are spread over the
+/// caches of storage nodes. Files are cached in *parts*, each consisting of a few frames (the
+/// encrypted blocks of a chunk). See decision 56.
 public final class PartCalls {
   /// The number of frames in a part, which is the unit that a reader requests. A chunk's last part
   /// may have fewer.
@@ -33,7 +35,7 @@ public final class PartCalls {
   /// A part, and nodes that have it.
   public record Located(Part part, List<NodeId> nodes) {}
 
-  /// Asks the leader about a shared file.
+  /// A gateway's question to the leader about where a shared file is cached.
   ///
   /// @param counts whether this request starts a download, and so should be counted
   public record Request(ObjectRef version, boolean counts) {}
@@ -62,8 +64,8 @@ public final class PartCalls {
       new Codec<>(
           parts -> SPREAD.write(new Spread(0, parts)), bytes -> SPREAD.read(bytes).cached());
 
-  /// A gateway asks the leading master about a shared file. A repeated call counts twice, which
-  /// does no harm.
+  /// The call with which a gateway asks the leader where a shared file is cached. A retried call
+  /// counts the download twice, which does no harm.
   public static final Procedure<Request, Spread> ASK =
       new Procedure<>(
           Service.LEASES,

@@ -27,10 +27,11 @@ import java.util.stream.IntStream;
 
 /// The calls between the leader and the nodes that read and write chunks.
 public final class TransferCalls {
-  /// Identifies one of a storage node's token keys.
+  /// Identifies one of the keys with which a storage node verifies chunk tokens.
   ///
+  /// @param lineage a counter that increases whenever the catalog is restored or recovered
   /// @param masterKey the master key number, as in the cluster map
-  /// @param number the hour of the key, counted since 1970
+  /// @param number the hour in which the key is used, counted since 1970
   public record KeyName(long lineage, int masterKey, int number) {}
 
   /// Asks for a volume to write to.
@@ -51,7 +52,8 @@ public final class TransferCalls {
     }
   }
 
-  /// Asks whether volumes have the copies of a policy, and whether chunks are lost.
+  /// Asks whether volumes have all the copies that a policy requires, and whether any of the given
+  /// chunks are lost.
   public record ShortfallRequest(
       StoragePolicy policy, Set<VolumeId> volumes, List<Extent> chunks) {}
 
@@ -65,7 +67,8 @@ public final class TransferCalls {
   /// Reports that a volume member failed to store a chunk.
   public record WriteFailure(Volume volume, NodeId member, ErrorCode reason) {}
 
-  /// Requests a grant for each use. The leader checks the uses against the caller's roles.
+  /// Requests a grant (a token and its signing key) for each access to a storage node. The leader
+  /// checks the accesses against the caller's roles.
   public static final Procedure<List<ChunkUse>, List<Grant>> GRANTS =
       new Procedure<>(
           Service.MEMBERS,
@@ -160,7 +163,8 @@ public final class TransferCalls {
                   .mapToObj(i -> new ChunkId(message.getVolume(i), message.getLocal(i)))
                   .toList());
 
-  /// Asks a gateway or worker which of these chunks its readers still need. From format 9 on.
+  /// Asks a gateway or worker which of these chunks its readers still need. Available from feature
+  /// format 9.
   public static final Procedure<List<ChunkId>, List<ChunkId>> BEING_READ =
       new Procedure<>(Service.BULK_ORDERS, "being-read", CHUNKS, CHUNKS);
 

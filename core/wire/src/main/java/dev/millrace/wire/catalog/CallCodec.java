@@ -79,7 +79,8 @@ public final class CallCodec {
     return call(query, new ReadBarrier());
   }
 
-  /// The bytes of a call with a query that may reuse a barrier.
+  /// Encodes a query, together with a read barrier that it may reuse. A read barrier is an earlier
+  /// confirmation that a catalog replica was up to date.
   public static byte[] call(CatalogQuery<?> query, ReadBarrier barrier) {
     CatalogCall.Builder call = CatalogCall.newBuilder().setQuery(QueryCodec.write(query));
     write(barrier).ifPresent(call::setBarrier);

@@ -18,12 +18,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// Converts commands to messages, and back. Reading a command that this version does not know
-/// throws HOME_VERSION.
+/// Converts catalog commands to and from Protocol Buffers messages. Reading a command that only a
+/// newer release knows throws an error with the code HOME_VERSION.
 public final class CommandCodec {
   private CommandCodec() {}
 
-  /// A command with its id.
+  /// Encodes a command together with its id.
   public static Command write(CommandId id, CatalogCommand<?> command) {
     return builder(command)
         .setId(
@@ -35,7 +35,7 @@ public final class CommandCodec {
         .build();
   }
 
-  /// The id of a command; absent when it has none.
+  /// Returns the id in a command's message, or empty if it has none.
   public static Optional<CommandId> id(Command message) {
     CommandIdRow id = message.getId();
     return message.hasId()
@@ -275,7 +275,7 @@ public final class CommandCodec {
     return message.build();
   }
 
-  /// The command in a message.
+  /// Decodes the command in a message.
   ///
   /// @throws dev.millrace.base.MillraceException HOME_VERSION
   public static CatalogCommand<?> read(Command message) {

@@ -12,7 +12,8 @@ import dev.millrace.wire.proto.RetentionRow;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/// Converts the details of versions and the settings of buckets to messages, and back.
+/// Converts the S3 details of versions (headers, tags, checksums, encryption and locks) and the
+/// settings of buckets to and from Protocol Buffers messages.
 final class DetailsCodec {
   private DetailsCodec() {}
 

@@ -6,8 +6,8 @@ import dev.millrace.wire.proto.FileRow;
 import java.time.Instant;
 import java.util.Optional;
 
-/// Converts the file attributes of a version to a message, and back. Reading a kind that a newer
-/// version wrote throws HOME_VERSION.
+/// Converts a version's file attributes to and from a Protocol Buffers message. Reading a kind of
+/// file that only a newer release knows throws an error with the code HOME_VERSION.
 public final class FileCodec {
   private FileCodec() {}
 

@@ -11,7 +11,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/// Converts general records, their changes and their queries to messages, and back.
+/// Converts the catalog's general-purpose key-value records, and the commands and queries for them,
+/// to and from Protocol Buffers messages.
 final class GeneralRecordCodec {
   static final ResultEncoding<StoredRecord> RECORD =
       new ResultEncoding<>(

@@ -21,8 +21,9 @@ import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Encodes a job's history, in the same form for the Raft log, the tables and responses. It avoids
-/// protobuf because every job writes a history, and a command would have to load more descriptors.
+/// Encodes a job's history, which lists its task attempts and the work that each node did. The same
+/// form is used in the Raft log, the catalog's tables and responses. It avoids protobuf because
+/// every job writes a history, and a CLI command would have to load more protobuf descriptors.
 ///
 /// ```
 /// history  | count 4 | attempts ... | count 4 | nodes ... |      no bytes when both counts are 0
@@ -32,8 +33,8 @@ import java.util.List;
 /// usage    | CPU microseconds 8 | peak memory 8 |      optional, after the nodes; since format 12
 /// ```
 ///
-/// Numbers are big-endian. Cause, outcome and detail are strings, as written by
-/// [DataOutput#writeUTF].
+/// Sizes are in bytes, and numbers are big-endian. Cause, outcome and detail are strings, as
+/// written by [DataOutput#writeUTF].
 public final class HistoryCodec {
   private HistoryCodec() {}
 

@@ -11,7 +11,8 @@ import dev.millrace.wire.proto.ImportOriginRow;
 import dev.millrace.wire.proto.ObjectCommandRow;
 import java.util.Optional;
 
-/// Converts the commands of an import and the origins of versions to messages, and back.
+/// Converts the catalog commands that import from another S3 server, and the record of where an
+/// imported version came from, to and from Protocol Buffers messages.
 final class ImportCodec {
   private ImportCodec() {}
 

@@ -11,7 +11,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/// Encodes a lease, in the same form for the Raft log, the tables and responses.
+/// Encodes a lease, which records who holds a role such as that of the primary balancer. The same
+/// form is used in the Raft log, the catalog's tables and responses.
 public final class LeaseCodec {
   private LeaseCodec() {}
 

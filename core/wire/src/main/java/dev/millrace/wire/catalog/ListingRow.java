@@ -14,8 +14,9 @@ import dev.millrace.wire.proto.VersionRow;
 import java.io.IOException;
 import java.util.Optional;
 
-/// The fields of a `VersionRow` that a listing needs. They are parsed without the generated code in
-/// order to skip the metadata and content, which are most of an inline object's row.
+/// The fields of a version's catalog row (`VersionRow`) that a listing needs. They are parsed
+/// without the generated protobuf code in order to skip the metadata and content, which make up
+/// most of the row for a small file that is stored inline.
 public record ListingRow(
     VersionId id,
     boolean deleteMarker,
@@ -28,7 +29,7 @@ public record ListingRow(
     boolean nullVersion,
     Optional<ImportOrigin> origin) {
 
-  /// Reads this part of a row.
+  /// Parses these fields from an encoded `VersionRow`.
   ///
   /// @throws dev.millrace.base.MillraceException CORRUPT_CATALOG
   public static ListingRow read(byte[] row) {

@@ -10,7 +10,8 @@ import dev.millrace.wire.proto.ObjectCommandRow;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/// The part of [CommandCodec] and [ResultCodec] for an [ObjectCommand].
+/// Converts the catalog commands for S3 features ([ObjectCommand]) and their results to and from
+/// Protocol Buffers messages, on behalf of [CommandCodec] and [ResultCodec].
 final class ObjectCommandCodec {
   private static final ResultEncoding<ObjectCommand.Deletion> DELETION =
       new ResultEncoding<>(

@@ -12,7 +12,8 @@ import dev.millrace.wire.proto.OverwriteRow;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Converts the commands that add and remove the files of jobs to messages, and back.
+/// Converts the catalog commands that publish and remove a job's output files to and from Protocol
+/// Buffers messages.
 final class OutputsCodec {
   private OutputsCodec() {}
 

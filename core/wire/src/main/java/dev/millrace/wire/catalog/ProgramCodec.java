@@ -29,14 +29,16 @@ import dev.millrace.wire.proto.PriorityRow;
 import dev.millrace.wire.proto.ProgramRow;
 import java.util.Optional;
 
-/// Converts programs, their limits and their failures to messages, and back. Reading throws the
-/// same failures as [ValueCodec].
+/// Converts a job's program, options, limits and failures to and from Protocol Buffers messages.
+/// Reading throws the same failures as [ValueCodec].
 public final class ProgramCodec {
   private ProgramCodec() {}
 
   public static ProgramRow write(Program program) {
     ProgramRow plain = plain(program);
-    // A shipped folder needs no field of its own, and release 0.1 refuses a name with a slash.
+    // Use the plain form, which older releases can read, unless the program has settings or a newer
+    // way of splitting its input. Shipped folders don't need the extended form: they have no field
+    // of their own, and release 0.1 rejects their names anyway, because they contain a slash.
     boolean newCut =
         program instanceof Program.Executable executable && executable.cut().extended();
     if (!newCut && program.settings().equals(ProgramSettings.NONE)) {

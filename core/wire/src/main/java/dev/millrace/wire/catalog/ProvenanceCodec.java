@@ -23,8 +23,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/// Converts job provenance and recorded results to and from protobuf messages. Decoding throws
-/// CORRUPT_CATALOG for invalid data.
+/// Converts a job's provenance (how its result was produced), and the results that the catalog
+/// records for reuse, to and from protobuf messages. Decoding throws CORRUPT_CATALOG for invalid
+/// data.
 public final class ProvenanceCodec {
   private static final int ID_BYTES = 16;
 

@@ -14,8 +14,9 @@ import dev.millrace.wire.proto.TaskPlace;
 import java.util.List;
 import java.util.Optional;
 
-/// Converts queries to messages, and back. Reading throws the same failures as [ValueCodec], and
-/// HOME_VERSION for a query that this version does not know.
+/// Converts catalog queries to and from Protocol Buffers messages. Reading throws the same failures
+/// as [ValueCodec], and an error with the code HOME_VERSION for a query that only a newer release
+/// knows.
 public final class QueryCodec {
   private QueryCodec() {}
 

@@ -35,12 +35,13 @@ public record QuotaRecords(Function<GetRecord, Optional<StoredRecord>> reader) {
   public static final String QUOTA = "quota";
   private static final String SLOTS = "job-slots";
 
-  /// The position up to which versions are counted. There is none before format 9.
+  /// Returns how far the catalog has got in counting the usage of versions that predate usage
+  /// tracking. There is no cursor before feature format 9.
   public Optional<Bytes> cursor() {
     return value(CURSOR, "");
   }
 
-  /// Whether the counts cover all versions.
+  /// Whether the usage totals cover all versions, including those that predate usage tracking.
   public boolean counted() {
     return cursor().filter(cursor -> cursor.length() == 0).isPresent();
   }

@@ -370,8 +370,8 @@ public final class RowCodec {
         row.hasEvidence() ? Optional.of(VolunteerCodec.read(row.getEvidence())) : Optional.empty());
   }
 
-  /// Encodes the chunks that a job holds references to for one of its inputs. A chunk appears once
-  /// per extent.
+  /// Encodes the chunks of one job input, which the job keeps from being garbage-collected. A chunk
+  /// is listed once for each time that it occurs in the input.
   public static byte[] writeHeld(List<ChunkId> chunks) {
     HeldRow.Builder row = HeldRow.newBuilder();
     for (ChunkId chunk : chunks) {

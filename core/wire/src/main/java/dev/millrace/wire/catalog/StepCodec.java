@@ -20,8 +20,10 @@ import dev.millrace.wire.proto.StepRow;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/// Converts steps, their reports and their results to messages, and back. Reading throws the same
-/// failures as [ValueCodec].
+/// Converts workflow steps, their reports and their results to and from protobuf messages. A step
+/// is one command of a workflow, and its *binds* are the stored files and folders mounted in its
+/// sandbox. Its report lists the files that it changed. Decoding throws the same errors as
+/// [ValueCodec].
 public final class StepCodec {
   private StepCodec() {}
 
@@ -183,7 +185,8 @@ public final class StepCodec {
     return report;
   }
 
-  /// Reads the files of a report in order, and gives each its extents.
+  /// Reads the files of a report in order. The chunks of all files are in one manifest, so each
+  /// file takes the next `extents` chunks.
   private static final class WrittenFiles {
     private final Manifest manifest;
     private int position;

@@ -7,12 +7,14 @@ import dev.millrace.wire.proto.EvidenceRow;
 import dev.millrace.wire.proto.VolunteerWorkRow;
 import java.util.Optional;
 
-/// Converts what a job records about volunteers to messages, and back.
+/// Converts what a job records about volunteers (PCs that contribute spare CPU time) to and from
+/// protobuf messages: their share of the work, and the `Evidence` of whether each task result was
+/// verified.
 final class VolunteerCodec {
   private VolunteerCodec() {}
 
-  /// Returns no row for a job without volunteers, so that the rows of other jobs keep the bytes of
-  /// older formats.
+  /// Encodes the volunteers' share of a job. Returns empty if there is none, so that such a job's
+  /// row has the same bytes as in older formats.
   static Optional<VolunteerWorkRow> write(VolunteerWork work) {
     return work.equals(VolunteerWork.NONE)
         ? Optional.empty()

@@ -37,7 +37,8 @@ import javax.crypto.spec.SecretKeySpec;
 /// position (nonce and aad), a chunk that was truncated at a frame boundary or extended (the
 /// last-frame flag), and any changed bit (the tag).
 public final class ChunkCipher {
-  /// Returns the chunk id under which inline content with the local number `local` is encrypted.
+  /// Returns the chunk id under which inline content is encrypted. Inline content is a small file
+  /// that is kept in the catalog, so its id has volume number 0 and the given `local` number.
   public static ChunkId inlineId(long local) {
     return new ChunkId(0, local);
   }
@@ -57,7 +58,7 @@ public final class ChunkCipher {
 
   /// Creates the cipher for one chunk.
   ///
-  /// @param plainBytes the plaintext size of the whole chunk, from its extent
+  /// @param plainBytes the plaintext size of the whole chunk
   public ChunkCipher(DataKey dataKey, ChunkId chunk, int plainBytes) {
     this(derive(dataKey, chunk), chunk, plainBytes);
   }

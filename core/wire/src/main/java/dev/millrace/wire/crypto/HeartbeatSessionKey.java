@@ -24,13 +24,15 @@ public final class HeartbeatSessionKey {
         Primitives.hkdf(key.getEncoded(), PURPOSE, ID_PURPOSE, Primitives.KEY_BYTES));
   }
 
-  /// Whether a peer's key id contradicts ours. Peers before release 0.6 send an empty one.
+  /// Whether a peer's key id differs from ours. An empty id, which peers before release 0.6 send,
+  /// doesn't count as different.
   public static boolean differs(Bytes ownId, Bytes peerId) {
     return peerId.length() > 0 && !peerId.equals(ownId);
   }
 
-  /// HKDF-SHA256 of the master's secret and the node's salt. The info is `millrace session v1`, the
-  /// node's id and its generation in 4 bytes, big-endian.
+  /// Derives the key as the HKDF-SHA256 of the master's secret and the node's salt. The HKDF info
+  /// is `millrace session v1`, the node's id, and its generation (the number of its current start)
+  /// as 4 big-endian bytes.
   public static SecretKey derive(Bytes secret, Bytes salt, NodeId node, int generation) {
     byte[] info =
         ByteBuffer.allocate(PURPOSE.length + 2 * Long.BYTES + Integer.BYTES)

@@ -52,6 +52,8 @@ final class MasterKey {
     return wrapping;
   }
 
+  /// Derives the key that encrypts one chunk's recovery header, which holds the metadata from which
+  /// the catalog can be rebuilt.
   SecretKey recovery(long volumeNumber, long local) {
     return Primitives.derive(value, "millrace recovery v1", volumeNumber, local);
   }

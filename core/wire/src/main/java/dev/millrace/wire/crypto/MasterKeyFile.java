@@ -20,8 +20,8 @@ import java.util.EnumSet;
 import java.util.NavigableMap;
 import java.util.Set;
 
-/// Reads and writes the key ring's file, which only its owner can read. The file is replaced
-/// atomically, and is durable when a write returns.
+/// Reads and writes the file that holds the master keys (the key ring), which only its owner can
+/// read. The file is replaced atomically, and is durable when a write returns.
 final class MasterKeyFile {
   /// A key takes a line of 100 bytes, so a larger file is not a key ring.
   private static final int MAX_BYTES = 1 << 20;

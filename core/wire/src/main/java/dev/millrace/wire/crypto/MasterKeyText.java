@@ -69,7 +69,7 @@ final class MasterKeyText {
       }
       key = new MasterKey(number, value);
     } catch (IllegalArgumentException e) {
-      // The message of the cause may contain a part of the key.
+      // Don't include the cause, because its message may contain part of the key.
       throw malformed(where, lineNumber, "a number and hexadecimal digits are needed");
     }
     if (!Text.hex(key.check().toArray()).equalsIgnoreCase(fields[2])) {

@@ -245,8 +245,9 @@ public final class MasterKeys {
         Primitives.derive(currentKey().raw(), "millrace api token v1").getEncoded());
   }
 
-  /// Derives one master key's contribution to the secret for chunk tokens, using HKDF-SHA256 with
-  /// the info `millrace chunk tokens v1`. The key may be the prepared one.
+  /// Derives one master key's contribution to the secret for chunk tokens, which authorize access
+  /// to chunks on storage nodes. It uses HKDF-SHA256 with the info `millrace chunk tokens v1`. The
+  /// key may be the prepared one.
   ///
   /// @throws MillraceException KEY_MISSING
   public Bytes chunkTokenSalt(int number) {
@@ -339,7 +340,8 @@ public final class MasterKeys {
     return wrap(unwrap(wrappedKey));
   }
 
-  /// The current master key, which encrypts recovery headers.
+  /// The current master key. It also encrypts recovery headers, the per-chunk metadata from which
+  /// the catalog can be rebuilt.
   MasterKey currentKey() {
     return keys.lastEntry().getValue();
   }

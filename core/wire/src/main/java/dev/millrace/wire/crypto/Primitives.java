@@ -85,8 +85,8 @@ final class Primitives {
     }
   }
 
-  /// A cipher, which is initialised again for every frame. Creating it takes about a microsecond,
-  /// so create it once for each chunk and not for each frame.
+  /// Creates an AES-GCM cipher. That takes about a microsecond, so create one for each chunk, and
+  /// initialise it again for each of the chunk's frames.
   static Cipher gcm() {
     return cipher(GCM, ProviderCache.GCM_PROVIDER);
   }

@@ -22,7 +22,8 @@ import javax.crypto.SecretKey;
 import javax.crypto.spec.GCMParameterSpec;
 import org.jspecify.annotations.Nullable;
 
-/// Encrypts and decrypts recovery headers. Thread-safe.
+/// Encrypts and decrypts a [RecoveryHeader], which is stored with each chunk and says which file it
+/// belongs to, so that the catalog can be rebuilt from the chunks alone. Thread-safe.
 ///
 /// ```
 /// 0    format version, 1
@@ -37,9 +38,10 @@ import org.jspecify.annotations.Nullable;
 /// end  tag (16)
 /// ```
 ///
-/// Workers write format 2, using a [RecoveryKey]. It adds that key's version id (16 bytes) before
-/// the nonce, and authenticates it too. Such a header is trusted only for versions of that job, and
-/// never for a copy of the catalog.
+/// Workers have no master keys, so they write format 2, using a [RecoveryKey] that is limited to
+/// one job. Format 2 adds that key's version id (16 bytes) before the nonce, and authenticates it
+/// too. Such a header is trusted only for versions of that job, and never for a copy of the
+/// catalog.
 ///
 /// Numbers are big-endian. Each chunk has its own key and the nonce is random, so no two chunks,
 /// and no two attempts to write the same chunk, share both a key and a nonce.

@@ -6,7 +6,10 @@ import dev.millrace.model.ObjectKey;
 import dev.millrace.model.VersionId;
 import dev.millrace.model.WrappedKey;
 
-/// The description in a chunk's header, which lets the catalog be rebuilt from the chunks alone.
+/// The header that is stored with each chunk and says where the chunk belongs, so that the catalog
+/// can be rebuilt from the chunks alone. A version consists of one or more *pieces*, such as the
+/// outputs of a job's tasks. Each piece consists of *extents*, and each extent is the contents of
+/// one chunk.
 ///
 /// @param piece the piece's index in the version, starting at 0. An ordinary file has one piece
 /// @param extent the extent's index in the piece, starting at 0

@@ -6,12 +6,12 @@ import dev.millrace.model.ChunkId;
 import dev.millrace.model.VersionId;
 import javax.crypto.SecretKey;
 
-/// The key with which a node that has no master keys encrypts the recovery headers of one job's
-/// output. It can't decrypt the headers of any other job.
+/// The key with which a worker, which has no master keys, encrypts the [RecoveryHeader] of each
+/// chunk of one job's output. It can't decrypt the headers of any other job.
 ///
 /// ```
-/// key      HKDF-SHA256(master key, info: "millrace version recovery v2" ‖ version id)
-/// a chunk  HKDF-SHA256(key, info: "millrace recovery v2" ‖ chunk id)
+/// this key       HKDF-SHA256(master key, info: "millrace version recovery v2" ‖ version id)
+/// a chunk's key  HKDF-SHA256(this key, info: "millrace recovery v2" ‖ chunk id)
 /// ```
 ///
 /// @param version the id of the job's result. The key also covers the ids that

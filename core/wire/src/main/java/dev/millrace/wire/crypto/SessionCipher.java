@@ -12,7 +12,8 @@ import javax.crypto.SecretKey;
 import javax.crypto.spec.GCMParameterSpec;
 
 /// Encrypts a job's keys for one node, using the key of that node's session with a master. The
-/// balancer that forwards them can neither read nor alter them. Thread-safe.
+/// balancer (job scheduler), which forwards them to the node, can neither read nor alter them.
+/// Thread-safe.
 ///
 /// ```
 /// 0    nonce, random (12)
@@ -24,7 +25,7 @@ public final class SessionCipher {
 
   private final byte[] session;
 
-  /// @param session as [HeartbeatSessionKey] derives it
+  /// @param session the session key that [HeartbeatSessionKey] derives
   public SessionCipher(SecretKey session) {
     this.session = session.getEncoded();
   }

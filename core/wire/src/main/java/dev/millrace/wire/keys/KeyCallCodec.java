@@ -24,7 +24,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/// Converts the requests and responses of [KeyCalls] to and from protobuf messages.
+/// Converts the requests and responses of [KeyCalls], with which job schedulers and workers get
+/// keys and job data from the leader, to and from protobuf messages.
 final class KeyCallCodec {
   private KeyCallCodec() {}
 

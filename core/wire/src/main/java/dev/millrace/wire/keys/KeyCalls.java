@@ -33,11 +33,14 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/// The calls that balancers and workers make to the leader because they don't hold the master keys.
+/// The calls that balancers (job schedulers) and workers make to the leader because they don't hold
+/// the master keys. With a task's keys, a worker gets a `WorkPermit`, which authorizes its later
+/// calls for that job.
 public final class KeyCalls {
-  /// An input whose content is included in a task order.
+  /// A small input whose content is sent to the worker along with the task.
   ///
   /// @param input the input's index in the job
+  /// @param key the input's data key, encrypted with a master key
   public record CarriedInput(int input, WrappedKey key) {}
 
   /// Requests the keys for a task, encrypted for the node that will run it.
@@ -58,6 +61,7 @@ public final class KeyCalls {
   /// A task log whose content has been written and is ready to commit.
   ///
   /// @param permit the permit from [#BEGIN_LOG]
+  /// @param tried the number of the task attempt
   public record WrittenLog(WorkPermit permit, TaskId task, int tried, Stored stored) {}
 
   /// The timeout for these calls. It allows for an election, and for a request that covers
@@ -97,7 +101,7 @@ public final class KeyCalls {
           Codec.of(KeyMessages.Claim.parser(), KeyCallCodec::write, KeyCallCodec::read),
           Codec.NOTHING);
 
-  /// Asks for the row of a volume by its number.
+  /// Returns a volume's catalog entry, given its number.
   public static final Procedure<Long, Optional<Volume>> VOLUME =
       new Procedure<>(
           Service.TASK_DATA,
@@ -105,18 +109,20 @@ public final class KeyCalls {
           NUMBER,
           Codec.of(KeyMessages.FoundVolume.parser(), KeyCallCodec::found, KeyCallCodec::read));
 
-  /// Returns 1 if a version of which a worker has a copy still exists, and 0 otherwise. Since
-  /// release 0.4.
+  /// Asks whether a version that a worker has cached still exists. Returns 1 if so, and 0
+  /// otherwise. Since release 0.4.
   public static final Procedure<ObjectRef, Long> STORED =
       new Procedure<>(Service.TASK_DATA, "is-stored", REF, NUMBER);
 
   /// Returns one of a job's inputs with its data key, given the input's index in the job.
   public static final Procedure<Permitted<Long>, Source> INPUT = permitted("input", NUMBER, SOURCE);
 
+  /// Returns a file that was sent with the job's program, with its data key.
   public static final Procedure<Permitted<ObjectRef>, Source> SHIPPED =
       permitted("shipped", REF, SOURCE);
 
-  /// A page of a step's binds, as they were when the step was accepted. Since release 0.7.
+  /// Lists a page of the files that are mounted in a workflow step's sandbox, as they were when the
+  /// step was accepted. Since release 0.7.
   public static final Procedure<Permitted<ListRequest>, ListPage> LIST_BOUND =
       permitted(
           "list-bound",

@@ -12,8 +12,11 @@ import java.util.Map;
 /// The keys that a worker needs to read a task's inputs and write its output. They are held here
 /// **unencrypted**.
 ///
+/// @param permit authorizes the worker's later calls to the leader for this job
 /// @param bucket the output bucket
-/// @param dataKeys indexed by their wrapped forms, which a worker can use only as identifiers
+/// @param recovery encrypts the chunk headers from which the catalog can be rebuilt
+/// @param dataKeys the data keys, indexed by their wrapped (encrypted) forms. A worker can't unwrap
+///   those, and uses them only as identifiers
 public record TaskKeys(
     WorkPermit permit, Bucket bucket, RecoveryKey recovery, Map<WrappedKey, DataKey> dataKeys) {
   public static final Codec<TaskKeys> CODEC =

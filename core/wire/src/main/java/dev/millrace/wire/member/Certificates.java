@@ -13,6 +13,7 @@ import java.util.List;
 /// @param chain the node's own certificate, and any intermediates up to the root
 /// @param secrets the encrypted [ClusterSecrets], or empty unless the node is a master
 public record Certificates(Bytes root, Bytes masters, List<Bytes> chain, Bytes secrets) {
+  /// The codec for storing the certificates in a file, with a checksum.
   public static final Codec<Certificates> FILE =
       MemberCodec.checked(
           Codec.of(MemberProto.Certificates.parser(), Certificates::message, Certificates::read));

@@ -15,9 +15,10 @@ import java.util.Set;
 /// The first message of the handshake that a node sends to a master.
 ///
 /// @param lowestVersion the lowest protocol version that the node supports
-/// @param format the highest feature format that it supports
+/// @param format the highest data format version (`FeatureFormat`) that it supports
 /// @param clockMillis the node's time, in milliseconds since 1970
 /// @param tlsKey the public key to certify, in X.509 DER encoding
+/// @param claim either a join token or proof of existing membership
 public record Hello(
     int lowestVersion,
     int highestVersion,
@@ -80,7 +81,8 @@ public record Hello(
 
   /// An existing member that is reconnecting.
   ///
-  /// @param lineage the highest lineage that the node has seen
+  /// @param lineage the highest lineage that the node has seen. The lineage increases whenever the
+  ///   catalog is restored or recovered
   public record Rejoin(NodeStart start, long lineage) implements Claim {}
 
   /// A joining node's HELLO, which a master forwards to the leader after checking the node's key.
@@ -88,9 +90,9 @@ public record Hello(
 
   /// The master's response to a HELLO.
   ///
-  /// @param generation the node's generation from now on, or 0 for a [Join]
+  /// @param generation the number assigned to this start of the node, or 0 for a [Join]
   /// @param secret the secret from which the session key is derived, or empty for a [Join]
-  /// @param format the active feature format, or 0 if the master is not the leader
+  /// @param format the cluster's active data format version, or 0 if the master is not the leader
   public record Welcome(Certificates certificates, int generation, Bytes secret, int format) {}
 
   public Hello {

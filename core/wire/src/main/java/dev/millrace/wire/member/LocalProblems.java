@@ -14,6 +14,7 @@ import java.util.Set;
 /// @param slowDisks for each slow disk's path, how long a call takes or has been waiting
 /// @param slowLine the bandwidth of its network link in bytes per second, if the link is slowing
 ///   other nodes down
+/// @param homeHangs whether access to its data directory hangs
 /// @param fuseRefusal why its worker's last FUSE mount failed
 public record LocalProblems(
     Set<NodeId> unreachable,
@@ -24,7 +25,7 @@ public record LocalProblems(
   public static final LocalProblems NONE =
       new LocalProblems(Set.of(), Map.of(), OptionalLong.empty(), false, Optional.empty());
 
-  /// A network link counts as crawling below 2 Mbit/s.
+  /// A network link counts as extremely slow ("crawling") below this bandwidth, which is 2 Mbit/s.
   public static final long CRAWL_BYTES_PER_SECOND = 250_000;
 
   public LocalProblems {

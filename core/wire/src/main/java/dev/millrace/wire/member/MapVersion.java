@@ -4,7 +4,12 @@ import dev.millrace.model.cluster.ClusterMap;
 import dev.millrace.wire.peer.Codec;
 import dev.millrace.wire.proto.MemberProto;
 
-/// The version of a [ClusterMap], which orders all the maps of a cluster.
+/// The version of a [ClusterMap] (the leader's list of members), which orders all the maps of a
+/// cluster.
+///
+/// @param lineage increases whenever the catalog is restored or recovered, and takes precedence
+///   over `epoch`
+/// @param epoch increases with each new map within a lineage
 public record MapVersion(long lineage, long epoch) {
   /// The form in which the leader publishes the version.
   public static final Codec<MapVersion> CODEC =

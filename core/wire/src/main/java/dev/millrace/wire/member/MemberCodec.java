@@ -28,7 +28,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/// Converts the values that several formats of this package share.
+/// Converts the values that several membership messages share to and from protobuf. A *foreign*
+/// worker is an external program that is connected through a gateway.
 final class MemberCodec {
   static final Codec<Member> MEMBER =
       Codec.of(MemberProto.Member.parser(), MemberCodec::write, MemberCodec::read);

@@ -5,7 +5,7 @@ import dev.millrace.wire.catalog.ValueCodec;
 import dev.millrace.wire.peer.Codec;
 import dev.millrace.wire.proto.MemberProto;
 
-/// A node's two permanent key pairs, for CURVE and TLS.
+/// A node's two permanent key pairs: one for CURVE (ZeroMQ's encryption), and one for TLS.
 ///
 /// @param tlsPublic in X.509 DER encoding
 /// @param tlsPrivate in PKCS #8

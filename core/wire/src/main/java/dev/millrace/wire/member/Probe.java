@@ -16,6 +16,8 @@ import java.util.stream.Collectors;
 /// @param inSession false if the leader has no session with the node, which then opens one
 /// @param publisherPort the port on which the leader publishes its map version, or 0 while it
 ///   doesn't
+/// @param partitions the known network problems: pairs of nodes that can't connect (cuts), nodes
+///   with very slow links (crawling), and hung nodes
 /// @param keyId identifies the leader's session key; empty without a session, and before release
 ///   0.6
 public record Probe(
@@ -98,7 +100,8 @@ public record Probe(
 
   /// A node's response to a probe.
   ///
-  /// @param generation the generation of the responding process, or 0 until its start is granted
+  /// @param generation the number assigned to this start of the node, or 0 until the leader has
+  ///   granted it
   /// @param busy the number of requests in progress
   public record Report(
       int generation, long clockMillis, int busy, NodeUsage usage, LocalProblems localProblems) {}

@@ -9,12 +9,13 @@ import dev.millrace.wire.message.MessageType;
 import dev.millrace.wire.peer.Codec;
 import dev.millrace.wire.proto.MemberProto;
 
-/// The message that a node sends after the WELCOME to open its session.
+/// The message that a node sends to a master, after the master's WELCOME, to open its session.
 ///
 /// @param salt the salt for the session key
-/// @param udpPort the port on which the node receives heartbeat echoes
+/// @param udpPort the port on which the node receives replies to its heartbeats
 /// @param version the Millrace version
-/// @param format the highest feature format that the node supports
+/// @param format the highest data format version (`FeatureFormat`) that the node supports
+/// @param equipment the node's cores, memory, programs and sandbox capabilities
 /// @param keyId identifies the session key that the node derived; empty before release 0.6
 public record Ready(
     Bytes salt,
@@ -71,7 +72,8 @@ public record Ready(
   /// The master's response, which opens the session.
   ///
   /// @param udpPort the port on which the master receives heartbeats
-  /// @param generation the master's generation. The session ends when that generation does
+  /// @param generation the number of the master's current start. The session ends when the master
+  ///   restarts
   public record Open(int udpPort, int generation) {}
 
   public Ready {

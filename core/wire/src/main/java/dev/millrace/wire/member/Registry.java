@@ -16,9 +16,11 @@ import java.util.Optional;
 
 /// The cluster's nodes, join tokens, client keys and secrets, as stored in the catalog.
 ///
-/// @param lineage the lineage of the leader that wrote it
+/// @param lineage the lineage of the leader that wrote it. The lineage increases whenever the
+///   catalog is restored or recovered
 /// @param secrets the encrypted [ClusterSecrets]
-/// @param removedKeys the CURVE keys of the most recently removed nodes, oldest first
+/// @param removedKeys the CURVE (ZeroMQ) public keys of the most recently removed nodes, oldest
+///   first
 /// @param masterKey the fingerprint of the current master key
 public record Registry(
     long lineage,
@@ -35,10 +37,11 @@ public record Registry(
   public static final Codec<KeyFingerprint> KEY =
       Codec.of(MemberProto.KeyFingerprint.parser(), Registry::writeKey, Registry::readKey);
 
-  /// A node and its last granted start.
+  /// A node, and the last of its starts that the cluster accepted.
   ///
   /// @param member the node, whose liveness field is meaningless here
-  /// @param nonce empty before the first start, or if it was lost along with the catalog
+  /// @param nonce the random value that identifies that start. It is empty before the first start,
+  ///   or if it was lost along with the catalog
   /// @param startedMillis in milliseconds since 1970
   public record Row(Member member, Bytes nonce, long startedMillis) {}
 

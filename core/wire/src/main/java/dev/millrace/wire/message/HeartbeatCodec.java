@@ -11,7 +11,8 @@ import javax.crypto.Mac;
 import javax.crypto.SecretKey;
 import org.jspecify.annotations.Nullable;
 
-/// Encodes [Heartbeat]s as authenticated datagrams, and decodes them.
+/// Encodes [Heartbeat]s as authenticated datagrams, and decodes them. A pulse is a node's heartbeat
+/// to a master, and an echo is the master's reply.
 public final class HeartbeatCodec {
   private static final int MAC_BYTES = 32;
   private static final int HEARTBEAT_BYTES = 64;

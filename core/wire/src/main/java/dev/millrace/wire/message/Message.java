@@ -6,7 +6,7 @@ import dev.millrace.base.Check;
 
 /// A control message from one node to another.
 ///
-/// @param body at most [#bodyBytes]
+/// @param body its length is limited by [#bodyBytes]
 public record Message(Header header, Bytes body) {
   /// The maximum total size of a message's frames. Anything larger is sent over HTTP.
   public static final int MESSAGE_BYTES = (int) (64 * ByteUnits.KIB);
@@ -29,7 +29,7 @@ public record Message(Header header, Bytes body) {
     return type == MessageType.FILE_RESPONSE ? PIECE_BYTES : BODY_BYTES;
   }
 
-  /// A message whose header has no fields of its own.
+  /// Creates a message of a type that uses only the generic header.
   public static Message of(MessageType type, Bytes body) {
     return new Message(new Header.Plain(type), body);
   }

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Converts messages to and from their three frames: [Header], [Call] and body.
 public final class MessageCodec {
-  /// Frames of a message.
+  /// The number of frames in a message.
   public static final int FRAMES = 3;
 
   private static final int LENGTH_OFFSET = 24;

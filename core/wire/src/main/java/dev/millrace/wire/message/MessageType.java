@@ -12,14 +12,15 @@ public enum MessageType {
   /// Checks whether the other end of a connection is alive. The response is also `ALIVE`.
   ALIVE(3, Header.GENERIC_BYTES),
 
-  /// A process asks to join, or a member asks for a session.
+  /// A process asks to join, or a member asks for a session. This starts the handshake: the master
+  /// responds with `WELCOME`, the node sends `READY`, and the master confirms with `OPEN`.
   HELLO(8, Header.GENERIC_BYTES),
   WELCOME(9, Header.GENERIC_BYTES),
   READY(10, Header.GENERIC_BYTES),
   OPEN(11, Header.GENERIC_BYTES),
   /// A master passes the [#HELLO] of a joining node on to the leader.
   INTRODUCE(12, Header.GENERIC_BYTES),
-  /// The leader announces its map, and requests a node's status.
+  /// The leader announces the version of its cluster map, and requests a node's status.
   PROBE(13, Header.GENERIC_BYTES),
   /// Asks for the parts of the cluster map that the sender lacks.
   MAP(14, Header.GENERIC_BYTES),

@@ -14,8 +14,10 @@ import dev.millrace.wire.proto.MonitorReport;
 import dev.millrace.wire.proto.ProcessTableRow;
 import java.util.List;
 
-/// The calls that a monitor makes to the leader. A monitor authenticates with the certificate of
-/// one of its nodes, and is identified by that node's machine name.
+/// The calls that a monitor makes to the leader. A monitor is a supervisor process that restarts
+/// one machine's nodes. It holds a lease while it runs, and if that lapses, another machine's
+/// monitor (a sibling) may restart it. A monitor authenticates with the certificate of one of its
+/// nodes, and is identified by that node's machine name.
 public final class MonitorCalls {
   /// Renews the caller's lease, and returns the status of the other monitors. Fails with
   /// STALE_EPOCH if the caller was started under a lease that has since been replaced.

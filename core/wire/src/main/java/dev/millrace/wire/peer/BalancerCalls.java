@@ -12,8 +12,9 @@ import dev.millrace.wire.proto.BalancerMessages;
 import java.util.List;
 import java.util.Optional;
 
-/// The calls that elect the primary balancer, and the calls that gateways make to it outside the
-/// public API.
+/// The calls that elect the primary balancer (the active job scheduler), and the calls that
+/// gateways make to it outside the public API. Candidates request a lease from the leader, and its
+/// holder is the primary. The lease's epoch increases whenever the holder changes.
 public final class BalancerCalls {
   /// Requests or renews the primary balancer's lease.
   ///
@@ -34,10 +35,12 @@ public final class BalancerCalls {
   /// The response to a lease request.
   ///
   /// @param epoch the epoch of the caller's lease, or 0 if it doesn't hold one
-  /// @param auxiliary whether the caller is next in line for the lease
+  /// @param auxiliary whether the caller is the standby, which is next in line for the lease
   public record LeaseResponse(long epoch, boolean auxiliary) {}
 
-  /// The first piece of a job's result that a reader has not read yet.
+  /// A reader's position in a job's result, which is the concatenation of its tasks' outputs.
+  ///
+  /// @param task the first task whose output the reader hasn't read yet
   public record ResultPosition(JobId job, int task) {
     public ResultPosition {
       Check.that(task >= 0, "task %d", task);
@@ -81,8 +84,8 @@ public final class BalancerCalls {
                       .build(),
               verdict -> new LeaseResponse(verdict.getEpoch(), verdict.getAuxiliary())));
 
-  /// The node that holds the lease. Fails with PRECONDITION_FAILED while the feature format is too
-  /// old for one.
+  /// Returns the node that holds the lease. Fails with PRECONDITION_FAILED while the cluster's data
+  /// format is too old to support the lease.
   public static final Procedure<Done, Optional<NodeId>> PRIMARY =
       new Procedure<>(
           Service.MEMBERS,

@@ -7,7 +7,8 @@ import dev.millrace.wire.message.Failure;
 import dev.millrace.wire.proto.BatchMessages;
 import java.util.List;
 
-/// Several calls of one procedure in one request.
+/// Combines several calls of one remote procedure into a single request between nodes. Each call
+/// succeeds or fails on its own.
 public final class BatchCalls {
   public static final int MAX_CALLS = 64;
 

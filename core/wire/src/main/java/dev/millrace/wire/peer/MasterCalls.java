@@ -13,11 +13,15 @@ import java.util.Optional;
 /// The calls that masters make to each other outside the Raft protocol.
 public final class MasterCalls {
   /// A master's identity as a voter in one Raft group.
+  ///
+  /// @param lineage increases when the catalog is restored, or recovered from a single master
+  /// @param master the voter's id, which includes an incarnation number so that a node can rejoin
+  ///   as a new voter
   public record VoterIdentity(long lineage, Id128 group, MasterId master) {}
 
   /// A master's current status.
   ///
-  /// @param voter absent while the master is not a voter
+  /// @param voter its identity as a voter; absent while it isn't one
   /// @param term the highest Raft term that it has seen
   /// @param hasRoom whether its disk has enough free space for ordinary commands
   /// @param trouble a problem to show the operator, or empty
@@ -96,8 +100,8 @@ public final class MasterCalls {
               applicant -> Endpoint.parse(applicant.getRaft())),
           VOTER);
 
-  /// Asks the leader to make the caller a voter. A result of false means that the caller needs a
-  /// new incarnation.
+  /// Asks the leader to make the caller a voter. A result of false means that the caller must first
+  /// get a new voter identity with `NEW_INCARNATION`.
   public static final Procedure<VoterRequest, Boolean> BECOME_VOTER =
       new Procedure<>(
           Service.MASTERS,

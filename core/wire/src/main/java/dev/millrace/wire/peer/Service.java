@@ -8,7 +8,8 @@ import java.util.Set;
 public enum Service {
   /// Commands and queries of the catalog.
   CATALOG(Port.DATA, false),
-  /// The lease of the primary balancer, and the part of the catalog that jobs need.
+  /// Calls for the primary balancer (job scheduler): its lease, and the part of the catalog that
+  /// jobs need.
   BALANCERS(Port.DATA, true),
   /// Calls between masters, for terms, read indexes, voter membership and the certificate
   /// authorities.
@@ -22,10 +23,11 @@ public enum Service {
   /// Leases of volumes and tokens for chunks, for nodes that read and write files.
   LEASES(Port.DATA, true),
 
-  /// The catalog data that a task needs. Most calls also require the job's permit.
+  /// The catalog data that a task needs. Most calls also require a `Permit`, which proves that the
+  /// caller was assigned work on the job.
   TASK_DATA(Port.DATA, true),
 
-  /// Orders of the leading master to a node, of at most 64 KiB each way.
+  /// Calls from the leader to a node, of at most 64 KiB each way.
   ORDERS(Port.CONTROL, false),
   /// Calls from the leader to a node that are too large or too slow for [#ORDERS].
   BULK_ORDERS(Port.DATA, false),
@@ -33,7 +35,7 @@ public enum Service {
   /// `worker_request` to the control port.
   TASKS(Port.DATA, false),
   /// API requests that a gateway forwards to the node that can handle them. A node also accepts
-  /// them under its own certificate, from commands that run in its home.
+  /// them under its own certificate, from commands that have access to its data directory.
   API(Port.DATA, false);
 
   /// The transport that carries a service's calls.

@@ -17,8 +17,8 @@ import dev.millrace.wire.proto.RestoreClusterInfo;
 import dev.millrace.wire.proto.RestorePage;
 import java.util.List;
 
-/// The calls that a master without a catalog makes to the other nodes in order to restore it. They
-/// are read-only, and don't need a leader.
+/// The calls that a master without a catalog makes to the other nodes in order to restore the
+/// catalog from their chunks. They are read-only, and don't need a leader.
 public final class RestoreCalls {
   /// An id that sorts before all chunks in volumes.
   public static final ChunkId BEGINNING = new ChunkId(0, 0);
@@ -71,7 +71,8 @@ public final class RestoreCalls {
                       message.getLast())));
 
   /// Like [#HEADERS], but returns only the headers of chunks with the
-  /// [dev.millrace.model.CatalogTag], and of one chunk from each other volume.
+  /// [dev.millrace.model.CatalogTag], which marks backup copies of the catalog, and of one chunk
+  /// from each other volume.
   public static final Procedure<ChunkId, Page<ChunkInfo>> TAGGED_HEADERS =
       new Procedure<>(Service.BULK_ORDERS, "restore-tagged-headers", CHUNK_ID, HEADERS.response());
 
@@ -87,7 +88,8 @@ public final class RestoreCalls {
   /// What a node knows about its cluster.
   ///
   /// @param hasCatalog whether it is a master with a catalog, which may be damaged
-  /// @param lineage the lineage of its cluster map
+  /// @param lineage the lineage in its cluster map, which increases each time the catalog is
+  ///   restored or recovered
   /// @param storageNodes the storage nodes in that map
   /// @param findsTagged whether it supports [#TAGGED_HEADERS]
   /// @param absentDisks the paths of its disks that are missing

@@ -6,7 +6,7 @@ import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
 import java.io.IOException;
 
-/// The two encodings of the body of a worker message.
+/// The two encodings of the messages that the job scheduler exchanges with workers.
 public enum Encoding {
   PROTOBUF,
   /// One object, whose members are named as the fields in the `.proto` file.

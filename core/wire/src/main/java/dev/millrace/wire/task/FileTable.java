@@ -16,7 +16,7 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 
-/// Encodes the list of files that a task wrote, which is stored as the `state` of the task's
+/// Encodes the list of files that a task wrote, which is stored in the `state` field of the task's
 /// result.
 ///
 /// ```
@@ -25,8 +25,9 @@ import java.util.List;
 /// file: | length n | name, UTF-8 | version id 16 | size n | MD5 16 | extents n |
 /// ```
 ///
-/// Fields marked `n` are varints: 7 bits per byte, lowest bits first, with the top bit set if
-/// another byte follows. Other numbers are big-endian.
+/// A number after a field is its size in bytes. Fields marked `n` are varints: 7 bits per byte,
+/// lowest bits first, with the top bit set if another byte follows. Other numbers are big-endian.
+/// `extents` is the number of chunks that hold the file's contents.
 public final class FileTable {
   private static final byte FORMAT = 1;
   private static final int ID_BYTES = 16;

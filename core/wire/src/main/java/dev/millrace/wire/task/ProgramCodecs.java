@@ -18,9 +18,10 @@ import dev.millrace.wire.proto.ReductionRow;
 import dev.millrace.wire.proto.ShapeRequestRow;
 import dev.millrace.wire.proto.ShapeRow;
 
-/// Codecs for the program descriptions that balancers and workers exchange.
+/// Codecs for the program descriptions that the balancer (job scheduler) and workers exchange.
 public final class ProgramCodecs {
-  /// Asks a worker for the shape of a program.
+  /// Asks a worker for a program's shape, which says how the program's input is split and what kind
+  /// of result it produces.
   public record ShapeRequest(Program program, JobOptions options) {}
 
   public static final Codec<ShapeRequest> REQUEST =

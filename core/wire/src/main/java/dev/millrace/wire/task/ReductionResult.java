@@ -11,8 +11,10 @@ import dev.millrace.model.Manifest;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;
 
-/// The job result that a reduction wrote, and its encoding as a task result. Any chunks become the
-/// task result's output, and everything else becomes its state, with big-endian numbers:
+/// A job's result as written by its reduction, which is the final task that combines the outputs of
+/// all others. This record also encodes it as that task's result. Any chunks become the task
+/// result's output, and everything else becomes its state, with sizes in bytes and big-endian
+/// numbers:
 ///
 /// ```
 /// | MD5 16 | only for inline content: size 4 | number of its id 8 | encrypted bytes |

@@ -20,7 +20,8 @@ import java.util.Optional;
 import java.util.function.ToLongFunction;
 
 /// Computes the digests under which a job's result is recorded for reuse. Two jobs with the same
-/// digest produce the same result. Pure.
+/// `result` digest produce the same result. Two jobs with the same `kin` digest run the same
+/// program, and can reuse each other's output for the inputs that they share. Has no side effects.
 ///
 /// ```
 /// program   SHA-256( "millrace program v1" "instruction"  name  semantics
@@ -34,6 +35,9 @@ import java.util.function.ToLongFunction;
 /// kin       SHA-256( "millrace kin v1"     program  arguments  whether one input or several )
 /// owned     SHA-256( "millrace owned v1"   result or kin  id of the job's owner )
 /// ```
+///
+/// `semantics` is a version number that is increased whenever a program's results change. A label
+/// is the name under which an input appears in the result.
 ///
 /// A program's settings, if it has any, follow its arguments, and are followed by the `listed`
 /// digest of each `--with`. Strings are preceded by their length, and numbers take eight bytes. The
@@ -70,7 +74,7 @@ public final class ResultKey {
         sink.number(executable.shipped().size());
         for (Program.Shipped shipped : executable.shipped()) {
           sink.text(shipped.name());
-          sink.text(shipped.content().key().value()); // its SHA-256
+          sink.text(shipped.content().key().value()); // A shipped file's key is its SHA-256.
         }
         sink.number(EXECUTABLE_SEMANTICS);
       }

@@ -17,7 +17,8 @@ import dev.millrace.wire.catalog.ValueCodec;
 import dev.millrace.wire.proto.TaskProto;
 import java.util.Optional;
 
-/// A [WorkerStatus] as a message of Protocol Buffers.
+/// Converts a [WorkerStatus], a node's response to the job scheduler, to and from a Protocol
+/// Buffers message.
 final class StatusCodec {
   private StatusCodec() {}
 

@@ -9,8 +9,8 @@ import dev.millrace.model.task.StepReport;
 import dev.millrace.wire.catalog.StepCodec;
 import dev.millrace.wire.proto.StepReportRow;
 
-/// Encodes a [StepReport] as the state of a task's result. The result's output must be the report's
-/// manifest.
+/// Encodes a [StepReport], which lists what a workflow step did, as the `state` field of its task's
+/// result. The result's output must be the chunks that the report lists (its manifest).
 public final class StepTable {
   private StepTable() {}
 

@@ -19,7 +19,8 @@ public final class TaskEnvelope {
   private static final Header.WorkerRequest WITHOUT_JOB =
       new Header.WorkerRequest(new JobId(new Id128(0, 0)), 0, 0);
 
-  /// The `state` of a `worker_status` whose body reports on each attempt.
+  /// The value of the `state` field in a `worker_status` header. It is always the same, because the
+  /// body reports on each attempt.
   private static final int TAKEN = 0;
 
   private TaskEnvelope() {}

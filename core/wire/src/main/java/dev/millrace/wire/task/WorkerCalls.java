@@ -17,12 +17,14 @@ import dev.millrace.wire.peer.Service;
 import dev.millrace.wire.proto.TaskProto;
 import java.util.List;
 
-/// The calls that the balancer makes on the data port of a node that hosts workers.
+/// The remote calls that the balancer (job scheduler) makes on the HTTP data port of a host, which
+/// is a node with workers.
 public final class WorkerCalls {
   /// A request for one of the host's workers.
   public record Addressed<Q>(NodeId worker, Q question) {}
 
-  /// Carries the bodies of a [TaskEnvelope] exchange when the control port can't.
+  /// Carries the bodies of a [TaskEnvelope] request and its response when the ZeroMQ control port
+  /// can't, because they are too large or it isn't connected.
   public static final Procedure<Bytes, Bytes> EXCHANGE =
       new Procedure<>(Service.TASKS, "exchange", Codec.BYTES, Codec.BYTES);
 

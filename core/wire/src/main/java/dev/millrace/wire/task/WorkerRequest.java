@@ -6,10 +6,12 @@ import dev.millrace.model.task.WorkerDirective;
 import java.util.List;
 import java.util.Optional;
 
-/// A request from the primary balancer to a node that hosts workers: either a batch of directives
-/// or a poll.
+/// A request from the primary balancer (job scheduler) to a host, which is a node with workers. It
+/// is either a batch of directives, such as starting or cancelling a task, or a poll for the host's
+/// events.
 ///
-/// @param epoch the balancer's epoch
+/// @param epoch the balancer's epoch, which increases each time another balancer becomes the
+///   primary
 /// @param session increases within an epoch each time the balancer gives up on the host
 /// @param process the process id that the host reported in this session, or 0 before its first
 ///   response
@@ -41,7 +43,7 @@ public record WorkerRequest(
     return batch == 0;
   }
 
-  /// The job of its orders, if it has any.
+  /// Returns the job that this request's task orders belong to, or empty if it has none.
   public Optional<JobProgram> job() {
     for (WorkerDirective directive : directives) {
       if (directive instanceof WorkerDirective.Start start) {

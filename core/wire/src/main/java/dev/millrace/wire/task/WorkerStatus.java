@@ -4,7 +4,7 @@ import dev.millrace.base.Check;
 import dev.millrace.model.task.TaskStatus;
 import java.util.List;
 
-/// A host's response to a [WorkerRequest].
+/// The response of a host (a node with workers) to the job scheduler's [WorkerRequest].
 ///
 /// @param process a non-zero random number that changes when the host restarts
 /// @param taken acknowledges all batches up to this number

@@ -16,12 +16,13 @@ import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
-/// An immutable set of one volume's chunks, stored as their local numbers. A volume can have a
-/// million chunks, so each takes only 8 bytes.
+/// An immutable set of one volume's chunks. Each is stored as its local number, the part of a chunk
+/// id that identifies it within its volume. A volume can have a million chunks, so each takes only
+/// 8 bytes.
 ///
 /// Two nodes can compare their sets without sending them in full. The chunks are divided into 256
-/// buckets by their lowest byte. One node sends a hash of each bucket, and the other responds with
-/// the contents of the buckets that differ.
+/// hash buckets by their lowest byte. One node sends a hash of each bucket, and the other responds
+/// with the contents of the buckets that differ.
 public final class ChunkSet {
   public static final int BUCKETS = 256;
   public static final ChunkSet EMPTY = new ChunkSet(new long[0]);
@@ -181,7 +182,7 @@ public final class ChunkSet {
     return new Difference(buckets, filter(local -> buckets.get(bucket(local))), next);
   }
 
-  /// This set, with the buckets that differ replaced.
+  /// Returns a copy of this set in which the buckets that differ have the other node's contents.
   public ChunkSet with(Difference difference) {
     return filter(local -> !difference.buckets().get(bucket(local))).plus(difference.chunks());
   }

@@ -7,8 +7,11 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Optional;
 
-/// The fencing token that accompanies a leader's orders. Once a node has accepted a token, it
-/// rejects all older ones. Each disk in a cluster stores the newest token in its `mandate` file:
+/// The fencing token that accompanies a leader's requests to storage nodes. Once a node has
+/// accepted a token, it rejects all older ones, so a leader that has been replaced can't change
+/// anything. Tokens are ordered by `lineage`, which increases when the catalog is restored or
+/// recovered, and then by the leader's Raft `term`. Each disk in a cluster stores the newest token
+/// in its `mandate` file:
 ///
 /// ```
 ///   0  u64  magic "MRMANDT1"

@@ -42,10 +42,11 @@ public final class IndexCodec {
 
   private IndexCodec() {}
 
-  /// The state of a segment in the snapshot.
+  /// The state of a segment (one of the volume's append-only data files) in the snapshot.
   ///
-  /// @param tombstones the number of tombstones in the segment, keyed by the segment whose records
-  ///   they delete
+  /// @param nonce the random number that identifies the segment file
+  /// @param tombstones the number of tombstones (deletion records) in the segment, keyed by the
+  ///   segment whose records they delete
   public record SegmentState(
       long number, long nonce, long lengthBytes, Map<Long, Integer> tombstones) {
     public SegmentState {

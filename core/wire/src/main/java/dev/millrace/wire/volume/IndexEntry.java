@@ -2,7 +2,8 @@ package dev.millrace.wire.volume;
 
 import java.nio.ByteBuffer;
 
-/// One entry of a volume's index: where a chunk is, or that it is deleted.
+/// One entry of a volume's index: the location of a chunk's record in the volume's segment files,
+/// or the fact that the chunk is deleted.
 ///
 /// ```
 ///   0  u64  local id
@@ -13,7 +14,11 @@ import java.nio.ByteBuffer;
 ///  28  u32  recovery length
 /// ```
 ///
-/// @param place segment number and offset. Its order is the order in which records are stored
+/// @param local the chunk's id within its volume
+/// @param sequence increases with every record that is written to the volume
+/// @param place the segment number and offset, packed so that places sort in the order in which
+///   records are stored
+/// @param recoveryBytes the length of the chunk's recovery header, which `catalog rebuild` uses
 public record IndexEntry(long local, long sequence, long place, int plainBytes, int recoveryBytes) {
   public static final int BYTES = 32;
 

@@ -10,8 +10,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/// Version 2 of a volume's file `index`: which runs ([IndexPage]) hold the entries, and how much of
-/// each segment they cover. Release 0.2 ignores it, and writes version 1 ([IndexCodec]).
+/// Version 2 of a volume's `index` file. A volume stores its chunks in append-only *segment* files,
+/// and its index entries in sorted files called *runs* ([IndexPage]). This manifest lists the runs,
+/// and how much of each segment they cover. Release 0.2 ignores it, and writes version 1
+/// ([IndexCodec]).
 ///
 /// ```
 ///  u64 magic "MRINDEX1", u64 format version, u64 volume number, u64 next sequence, u64 chunks
@@ -43,7 +45,7 @@ public record IndexManifest(
   /// The last chunk or tombstone that the index covers. It distinguishes the volume from a copy
   /// that has since diverged.
   ///
-  /// @param place as in [IndexEntry]
+  /// @param place the record's segment number and offset, packed as in [IndexEntry]
   /// @param fingerprint the record's local id XOR its sequence
   public record LastRecord(long place, long fingerprint) {
     public static final LastRecord NONE = new LastRecord(0, 0);
@@ -59,9 +61,11 @@ public record IndexManifest(
 
   /// The part of a segment that the index covers.
   ///
-  /// @param marked whether a mark follows the segment's last record
+  /// @param marked whether the segment's last record is followed by a mark, a record that says how
+  ///   much of the file is durable
   /// @param unsettled whether it may contain dead records that have no tombstone
-  /// @param tombstones the number of tombstones in the segment, keyed by their target segment
+  /// @param tombstones the number of tombstones (deletion records) in the segment, keyed by their
+  ///   target segment
   public record SegmentState(
       long number,
       long nonce,

@@ -3,8 +3,9 @@ package dev.millrace.wire.volume;
 import dev.millrace.wire.Crc;
 import java.nio.ByteBuffer;
 
-/// The format of a run of a volume's index: a file of pages, whose entries are in the unsigned
-/// order of their local ids. A page can be verified alone.
+/// The page format of a *run*, one of the sorted files that hold a volume's index. The entries are
+/// ordered by their chunks' local ids, compared as unsigned numbers. Each page can be verified on
+/// its own.
 ///
 /// ```
 ///     0       127 entries ([IndexEntry]); zeros after the last entry of the run
@@ -42,7 +43,8 @@ public final class IndexPage {
     out.putInt(start + CRC, crc(out, start));
   }
 
-  /// Whether the bytes at `start` of a little-endian heap buffer are this page of this run.
+  /// Whether the page at `start` of a little-endian heap buffer has a valid checksum, and the
+  /// expected run nonce and page number.
   public static boolean isIntact(ByteBuffer in, int start, long nonce, long number) {
     return in.getInt(start + CRC) == crc(in, start)
         && in.getLong(start + NONCE) == nonce

@@ -18,10 +18,10 @@ public record Inventory(
   /// The node's copy of one volume.
   ///
   /// @param damaged the number of chunks that are known to be damaged
-  /// @param someDamaged up to [#NAMED_DAMAGES] of those chunks. A census never lists them, and they
-  ///   may be orphans
+  /// @param someDamaged up to [#NAMED_DAMAGES] of those chunks. They are listed here because a
+  ///   census omits damaged chunks. They may be orphans, which the catalog doesn't reference
   /// @param writable false after a disk error
-  /// @param overdue whether the last scrub is too old to rely on
+  /// @param overdue whether the last scrub (integrity check) is too old to rely on
   public record Holding(
       VolumeEpoch epoch,
       long chunks,

@@ -10,13 +10,14 @@ import java.util.Optional;
 import java.util.Set;
 
 /// A leader's note to its successors about orphaned chunks, which nothing in the catalog
-/// references.
+/// references. It records how long they have been unreferenced.
 ///
-/// @param lineage the lineage of the leader that wrote it
+/// @param lineage the lineage of the leader that wrote it. The lineage increases whenever the
+///   catalog is restored or recovered
 public record OrphanNote(long lineage, List<Entry> entries) {
   /// Chunks of one volume that have been unreferenced for at least `age`.
   ///
-  /// @param marks see [ChunkSet#marks]
+  /// @param marks hashes that identify the chunks in place of their ids; see [ChunkSet#marks]
   public record Entry(VolumeId volume, Duration age, Set<Long> marks) {
     public Entry {
       marks = Set.copyOf(marks);
@@ -27,7 +28,7 @@ public record OrphanNote(long lineage, List<Entry> entries) {
     entries = List.copyOf(entries);
   }
 
-  /// An `OrphanNoteRow` in Base64.
+  /// Encodes the note as an `OrphanNoteRow` protobuf message, in Base64.
   public String text() {
     OrphanNoteRow.Builder row = OrphanNoteRow.newBuilder().setLineage(lineage);
     for (Entry entry : entries) {

@@ -90,7 +90,8 @@ public final class RecordCodec {
 
   private RecordCodec() {}
 
-  /// The expected place of a record. Its header must match it.
+  /// The position at which a record is being read from a volume's segment (data) file. The record's
+  /// header must match it.
   public record ExpectedPosition(long volumeNumber, long segmentNonce, long offset) {}
 
   /// Encodes a header without a body. The result is 128 bytes for a chunk, and the whole record for
@@ -147,8 +148,9 @@ public final class RecordCodec {
     INT.set(target, at + 116, chunk.bodyCrc());
   }
 
-  /// Writes the checksums of the encrypted frames into a record's frame table. `at` is the start of
-  /// the record's header, which is followed by the recovery blob and then the table.
+  /// Writes the checksums of a chunk's frames (its encrypted blocks) into the record's frame table.
+  /// `at` is the start of the record's header, which is followed by the recovery blob (the
+  /// encrypted data for `catalog rebuild`) and then the table.
   public static void writeTable(EncryptedChunk chunk, RecordLayout layout, byte[] target, int at) {
     int frame = 0;
     for (int from = 0;

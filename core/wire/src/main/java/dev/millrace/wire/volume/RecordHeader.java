@@ -2,9 +2,11 @@ package dev.millrace.wire.volume;
 
 import dev.millrace.model.ChunkId;
 
-/// The header of one record of a segment file. [RecordCodec] has the layout.
+/// The header of one record in a segment, one of a volume's append-only data files. A record stores
+/// a chunk, marks a chunk as deleted (a tombstone), or says how much of the file is durable (a
+/// mark). [RecordCodec] has the layout.
 public sealed interface RecordHeader {
-  /// The place of the record.
+  /// The position for which the record was written.
   Place place();
 
   /// The size of the record in its file, a multiple of 512.

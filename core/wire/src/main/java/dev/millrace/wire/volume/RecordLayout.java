@@ -5,7 +5,10 @@ import dev.millrace.base.Check;
 import dev.millrace.base.Limits;
 import dev.millrace.wire.EncryptedChunk;
 
-/// The layout of a chunk record, as offsets from its start. It depends only on two lengths.
+/// The layout of the record that stores a chunk in a volume's data file, as offsets from its start.
+/// The record has a header, the recovery blob (encrypted data for `catalog rebuild`), a table of
+/// frame checksums, and the frames (the chunk's encrypted blocks). The layout depends only on two
+/// lengths.
 ///
 /// @param plainBytes the chunk's plaintext size, from 1 byte to 8 MiB
 /// @param recoveryBytes the length of the recovery blob, at most [#MAX_RECOVERY_BYTES]

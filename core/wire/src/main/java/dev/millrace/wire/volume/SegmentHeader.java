@@ -8,7 +8,7 @@ import java.nio.ByteOrder;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/// The first 4 KiB of a segment file.
+/// The first 4 KiB of a segment, one of the append-only files in which a volume stores its chunks.
 ///
 /// ```
 ///   0  u64  magic "MRSEGMT1"
@@ -74,7 +74,8 @@ public record SegmentHeader(long volumeNumber, long segmentNumber, long nonce, D
         : first;
   }
 
-  /// Whether a copy in the block is intact, and of a format that this program does not read.
+  /// Whether either copy of the header is intact but has a format version that this release can't
+  /// read.
   public static boolean hasOtherVersion(byte[] block) {
     ByteBuffer in = ByteBuffer.wrap(block).order(ByteOrder.LITTLE_ENDIAN);
     return IntStream.of(0, COPY_OFFSET)

@@ -26,7 +26,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// The calls about volumes between the leading master and storage nodes.
+/// The calls with which the leader manages the volumes on storage nodes. Most are *orders*, which
+/// carry the leader's fencing token so that a node can reject those from a deposed leader. A
+/// *census* is a listing of the chunks that a node has in one volume.
 public final class VolumeCalls {
   /// The number of chunks on a page of a census, which amounts to 1 MiB.
   public static final int CENSUS_PAGE_CHUNKS = 1 << 17;
@@ -45,7 +47,10 @@ public final class VolumeCalls {
 
   public record Rebuild(ChunkSelection selection, List<VolumePart> sources) {}
 
-  /// Asks for [ChunkSet#differenceFrom].
+  /// A census request. The leader sends hashes of the chunks that it expects, in buckets, and the
+  /// node lists only the buckets that differ. See [ChunkSet#differenceFrom].
+  ///
+  /// @param firstBucket the bucket at which this page of the response starts
   public record Comparison(VolumeId volume, List<Long> hashes, int firstBucket) {
     public Comparison {
       hashes = List.copyOf(hashes);
@@ -62,6 +67,8 @@ public final class VolumeCalls {
 
   public static final Procedure<Fenced<ChunkSelection>, Done> OPEN =
       order(Service.ORDERS, "open-volume", SUBJECT, Codec.NOTHING);
+
+  /// Orders a node to close a volume to writes.
   public static final Procedure<Fenced<ChunkSelection>, Done> FENCE =
       order(Service.ORDERS, "fence-volume", SUBJECT, Codec.NOTHING);
   public static final Procedure<Fenced<ChunkSelection>, Done> DROP =
@@ -126,7 +133,8 @@ public final class VolumeCalls {
           Codec.NOTHING,
           Codec.of(InventoryAnswer.parser(), VolumeCalls::write, VolumeCalls::inventory));
 
-  /// A storage node asks for a volume's row, to find a good copy of a damaged chunk.
+  /// Returns a volume's catalog entry to a storage node, for example so that it can find a good
+  /// copy of a damaged chunk.
   public static final Procedure<VolumeId, Optional<Volume>> ROW =
       new Procedure<>(
           Service.MEMBERS,

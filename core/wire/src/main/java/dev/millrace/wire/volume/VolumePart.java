@@ -5,7 +5,8 @@ import dev.millrace.model.Volume;
 import dev.millrace.model.VolumeId;
 import java.util.List;
 
-/// One node's part of a volume: either whole chunks, or the shards for one position.
+/// What one node stores of a volume: either whole chunks or, with erasure coding, one shard of each
+/// chunk.
 ///
 /// @param stored the local volume id under which the node stores it
 public record VolumePart(NodeId node, VolumeId stored) {

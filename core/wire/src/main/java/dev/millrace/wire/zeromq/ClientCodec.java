@@ -22,7 +22,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/// Decodes the requests of ZeroMQ clients, and encodes the responses.
+/// Decodes the requests of ZeroMQ clients, and encodes the responses. A client is an external
+/// program that transfers files or acts as a worker. Its *credit* is the number of blocks of a
+/// transfer that may be in flight at once.
 public final class ClientCodec {
   /// The maximum total length of a task's option values, which ensures that they fit in a message
   /// even as JSON.
@@ -36,6 +38,7 @@ public final class ClientCodec {
   private static final int FINISHED = 3;
   private static final int FAILED = 4;
 
+  /// The version id with which a client asks for the current version of a file.
   private static final VersionId CURRENT = new VersionId(new Id128(0, 0));
 
   private ClientCodec() {}
@@ -165,7 +168,7 @@ public final class ClientCodec {
     return MillraceException.invalid(whatAndWhy + ": see docs/design/protocol.md");
   }
 
-  /// Ends the transfer of a stored file.
+  /// Returns the message that ends the transfer of a stored file.
   public static Message fileReceipt(
       Encoding encoding, VersionId version, long sizeBytes, String etag) {
     return receipt(
@@ -176,7 +179,7 @@ public final class ClientCodec {
             .setEtag(etag));
   }
 
-  /// Ends the transfer of a part of an input or of the output.
+  /// Returns the message that ends the transfer of a worker's input or output.
   public static Message partReceipt(
       Encoding encoding, String label, long offset, long lengthBytes) {
     return receipt(
@@ -191,7 +194,7 @@ public final class ClientCodec {
   /// Returns the `worker_request` that assigns a task to an idle worker.
   ///
   /// @param program the program's name, in ASCII
-  /// @param inputs the number of inputs that the piece covers
+  /// @param inputs the number of inputs that the task reads from
   public static Message order(
       Encoding encoding,
       ClientRequest.Attempt attempt,

@@ -8,11 +8,12 @@ import dev.millrace.plugin.Option;
 import dev.millrace.plugin.Split;
 import java.util.List;
 
-/// A request to a gateway from a program that holds a client key. Lengths and offsets are never
-/// negative.
+/// A request to a gateway from an external program that uses the ZeroMQ protocol, either to
+/// transfer a file or to act as a worker. An *attempt* is one execution of a task by such a worker.
+/// Lengths and offsets are never negative.
 public sealed interface ClientRequest {
-  /// The maximum credit, which is the number of pieces of a transfer that may be in flight. That is
-  /// 1 MiB, enough to keep CURVE busy.
+  /// The maximum credit, which is the number of blocks of a transfer that may be in flight. That is
+  /// 1 MiB, enough to keep ZeroMQ's encryption (CURVE) busy.
   int CREDIT = 4;
 
   /// Downloads a stored file.

@@ -22,8 +22,9 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Shows who can access files and through which grant, revokes such access, and withholds
-/// capabilities such as making files public.
+/// `millrace access` shows who can access files and through which grant, and revokes such access
+/// (`--end`). It can also disable (*withhold*) capabilities, such as making files public, for one
+/// account or for all.
 public final class AccessCommand implements Command {
   @Override
   public void define(Syntax syntax) {

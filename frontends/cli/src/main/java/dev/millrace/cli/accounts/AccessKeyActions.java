@@ -50,12 +50,12 @@ final class AccessKeyActions {
     session.hint("the secret key is shown only once");
   }
 
-  /// The value of `--expires`.
+  /// Parses `--expires`, if it is given.
   static Optional<Long> lifetimeMillis(Arguments arguments) {
     return arguments.duration("--expires", "12h or 90d").map(Duration::toMillis);
   }
 
-  /// The values of `--only` and `--rights`.
+  /// Parses `--only` and `--rights`, which restrict a key to some locations and permissions.
   static Optional<KeyLimit> limit(Arguments arguments) {
     return UsageException.parsing(
         () -> KeyLimit.parse(arguments.value("--only"), arguments.value("--rights")));

@@ -14,7 +14,7 @@ import dev.millrace.client.operation.RecordJson;
 import java.util.List;
 import java.util.Map;
 
-/// Lists and changes groups, their members and their rights.
+/// `millrace groups` lists and changes groups, their members and their permissions.
 public final class GroupsCommand implements Command {
   @Override
   public void define(Syntax syntax) {

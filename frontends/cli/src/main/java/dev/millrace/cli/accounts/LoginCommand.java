@@ -28,7 +28,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// Signs in to a server. All later commands that use this home are sent to that server.
+/// `millrace login` signs in to a server, and saves the login in the data directory (the *home*).
+/// All later commands that use this home are sent to that server.
 public final class LoginCommand implements Command {
   @Override
   public void define(Syntax syntax) {
@@ -89,7 +90,8 @@ public final class LoginCommand implements Command {
       }
       throw e;
     } catch (UsageException e) {
-      // The browser flow asks for --user when it can't find its routes.
+      // Under a wrong path, the browser sign-in finds no routes and fails by asking for --user.
+      // Report the real cause instead.
       if (named.isEmpty() && !withToken && hasWrongPath(server, known)) {
         throw UsageException.ofProgram(wrongPathMessage(server));
       }
@@ -110,7 +112,8 @@ public final class LoginCommand implements Command {
         "logged in at " + server + " as " + user + "; commands go there until 'millrace logout'");
   }
 
-  /// Makes a first call with the saved login, which fetches the list of gateways.
+  /// Makes one call with the saved login. As a side effect, that fetches the addresses of the
+  /// cluster's other gateways, to which the client can fail over.
   private static void learnGateways(Login login, Path home) {
     Login.forgetGateways(home);
     try (Millrace remote = login.connect(home)) {
@@ -120,10 +123,12 @@ public final class LoginCommand implements Command {
     }
   }
 
-  /// Detects that the user gave the URL of a console page, whose path looks like a proxy's path
-  /// prefix. Under a wrong prefix, even a public route is unknown, and the server asks for a token.
-  /// Release 0.2 lacks the probed route, so the result may only be used to explain a failure, never
-  /// to prevent a login.
+  /// Detects that the user gave the URL of a console page, whose path the client mistakes for a
+  /// proxy's path prefix. It calls a public route under that prefix: if the prefix is wrong, the
+  /// route is unknown, and the server asks for a token.
+  ///
+  /// Release 0.2 responds in the same way because it lacks the route. The result may therefore only
+  /// be used to explain a failure, never to prevent a login.
   private static boolean hasWrongPath(URI server, KnownServers known) {
     if (server.getPath().isEmpty()) {
       return false;

@@ -26,7 +26,8 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/// The ways in which `login` gets a session.
+/// The ways in which `millrace login` signs in to a server: with a password, by approval in the web
+/// console, or through an OpenID provider.
 final class LoginFlows {
   private static final Optional<String> LABEL = Optional.of("millrace login");
 

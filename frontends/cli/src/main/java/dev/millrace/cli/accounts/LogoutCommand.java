@@ -14,7 +14,8 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 
-/// Removes the home's saved login and revokes its session on the server.
+/// `millrace logout` removes the login saved in the data directory, and revokes its session on the
+/// server.
 public final class LogoutCommand implements Command {
   @Override
   public void define(Syntax syntax) {

@@ -29,7 +29,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/// Lists and changes the policies for accounts and groups, and the dialect of a bucket.
+/// `millrace policies` lists and changes the S3 policies for accounts and groups. It also shows or
+/// sets a bucket's *dialect*: whether its bucket policy is interpreted as AWS or as MinIO would.
 public final class PoliciesCommand implements Command {
 
   /// The maximum number of bytes read from a policy file. The node's own limit is lower.

@@ -14,7 +14,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/// Exports the records of a kind for SQL tools and spreadsheets.
+/// `millrace records export` writes all records of one kind, such as users, links or audit entries,
+/// as JSON or CSV.
 public final class RecordsCommand implements Command {
   @Override
   public void define(Syntax syntax) {

@@ -19,7 +19,11 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 
-/// Extends the output of a command that revoked access with the grants that still give access.
+/// After a command has revoked access, looks up the other grants that still give access, and adds
+/// them to the command's output.
+///
+/// @param request the query for existing access
+/// @param matters selects the entries to show
 record RemainingAccess(
     Session session, String heading, ListAccess request, Predicate<AccessEntry> matters) {
   private static final int SHOWN_ENTRIES = 20;
@@ -38,7 +42,8 @@ record RemainingAccess(
                     || !Collections.disjoint(entry.rights(), revoked.rights())));
   }
 
-  /// Selects all policies and ACLs, because they don't record who set them.
+  /// Used after removing a group, a member or a policy. Selects all policies and ACLs, because they
+  /// don't record who set them, so the affected account may have left some behind.
   static RemainingAccess afterRemoval(Session session) {
     return new RemainingAccess(
         session,

@@ -171,7 +171,8 @@ public final class SignInCommand implements Command {
         file.equals("-") ? session.terminal().in() : Files.newInputStream(session.path(file))) {
       return new String(in.readNBytes(FILE_BYTES), UTF_8).replaceAll("^\uFEFF|\\R\\z", "");
     } catch (IOException e) {
-      // The name is left out, because it may be a password that begins with @.
+      // The file name is left out of the message, because it may really be a password that begins
+      // with @.
       throw new MillraceException(
           ErrorCode.NO_SUCH_FILE, key + ": the file after @ can't be read: check its name", e);
     }

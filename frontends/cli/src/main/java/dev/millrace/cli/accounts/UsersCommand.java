@@ -34,7 +34,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// Lists and changes accounts, their rights, tokens and access keys.
+/// Implements `millrace users`, which lists and changes accounts and their permissions, tokens and
+/// access keys.
 public final class UsersCommand implements Command {
 
   @Override

@@ -21,7 +21,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/// Invites, lists and revokes volunteers, and decides which buckets they may see.
+/// Implements `millrace volunteers`. Volunteers are PCs that contribute CPU time to jobs without
+/// joining the cluster. The command invites, lists and revokes them, and decides which buckets they
+/// may see.
 public final class VolunteersCommand implements Command {
   @Override
   public void define(Syntax syntax) {

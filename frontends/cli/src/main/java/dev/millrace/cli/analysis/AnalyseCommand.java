@@ -49,7 +49,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/// Analyses patient-monitor recordings, running a separate job for each recording.
+/// Implements `millrace analyse`, which analyses patient-monitor recordings and runs a separate job
+/// for each. A template holds the settings for reading and analysing a recording. If a setting
+/// can't be detected from a file, the command prints a question (`FormatQuestion`), which the user
+/// answers with `--answer`.
 public final class AnalyseCommand implements Command {
   /// The maximum number of jobs in flight. A node rejects jobs once their templates total more than
   /// 4 MiB.
@@ -149,6 +152,9 @@ public final class AnalyseCommand implements Command {
 
   /// Returns the template described by `--template`, `--answer` and `--no-cleaned`, in the form
   /// that the API expects.
+  ///
+  /// @param present the template to start from if `--template` isn't given; empty for the standard
+  ///   template
   public static String templateArgument(
       Arguments arguments, Session session, Optional<String> present) {
     return TemplateJson.argument(

@@ -36,9 +36,14 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// The arguments that `analyse` and `templates` share: recordings, a template, and answers.
+/// Parses the arguments that the `analyse` and `templates` commands share: the recordings, the
+/// template of settings for reading and analysing them, and the `--answer` options, which set or
+/// override individual settings.
 final class AnalysisArguments {
   private static final int MAX_NAMED = 20;
+
+  /// Matches `[FILE:]SETTING=VALUE`, with one group for each part. Column names may contain colons,
+  /// so a `columns.NAME` setting is never split into a file and a setting.
   private static final Pattern ANSWER =
       Pattern.compile(
           "(?s)(?:(?!columns\\.)(.+?):)??((?:[a-zA-Z]+)(?:\\.\\w+)?|columns\\.[^=]+)=(.*)");

@@ -37,7 +37,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.IntFunction;
 
-/// The folder to which `analyse` writes.
+/// The output folder of `millrace analyse`, either local or in the store. Each recording's results
+/// go into a subfolder named after the recording.
 sealed interface AnalysisFolder {
   /// Starts the job that analyses a recording.
   JobId start(String name, List<Input> inputs, Template template, VolunteerUse volunteers);

@@ -21,8 +21,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/// Collects the summaries of one `analyse` command's recordings and writes `cohort.csv`. Not
-/// thread-safe.
+/// Collects the summaries of the recordings that one `analyse` command has analysed, and writes
+/// them to `cohort.csv`, a table that covers them all. Not thread-safe.
 final class CohortOutput {
   private final Map<String, RecordingSummary> summaries = new HashMap<>();
   private final Map<String, String> failures = new HashMap<>();
@@ -57,7 +57,8 @@ final class CohortOutput {
                     why -> (needsLook(person) ? "needs a look: " : "could not be judged: ") + why));
   }
 
-  /// A line for each template that may fit some recordings better.
+  /// Returns a line for each analysis template that may suit some of the recordings better than the
+  /// one that was used.
   List<String> proposals() {
     return proposals.entrySet().stream()
         .map(one -> Printable.count(one.getValue(), "recording") + ": " + one.getKey())

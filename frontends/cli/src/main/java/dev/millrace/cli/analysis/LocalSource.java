@@ -14,7 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/// A local file of a recording. It is open only during a read.
+/// A local file that belongs to a patient recording. It is open only during a read.
 record LocalSource(Path path, long sizeBytes) implements Source {
   static LocalSource of(Path path) {
     DataFolderGuard.require(path);
@@ -36,8 +36,8 @@ record LocalSource(Path path, long sizeBytes) implements Source {
     return String.valueOf(path.getFileName());
   }
 
-  /// Finds another file in the same folder. A header file isn't allowed to refer to files
-  /// elsewhere.
+  /// Finds another file in the same folder, such as the signal file that a WFDB header file refers
+  /// to. A name that leads elsewhere isn't accepted.
   Optional<Source> sibling(String name) {
     return name.matches("[^/\\x00]+")
             && Platform.of(path).nameProblem(name).isEmpty()

@@ -19,7 +19,8 @@ import dev.millrace.tables.UnreadableTableException;
 import java.util.List;
 import java.util.Map;
 
-/// Proposes, adds, lists, shows and removes templates.
+/// Implements `millrace templates`, which proposes, adds, lists, shows and removes analysis
+/// templates. A template holds the settings for reading and analysing a patient recording.
 public final class TemplatesCommand implements Command {
   @Override
   public void define(Syntax syntax) {
@@ -62,8 +63,8 @@ public final class TemplatesCommand implements Command {
     }
   }
 
-  /// Prints a proposed template. If questions remain, their settings are omitted and the exit
-  /// status is 1.
+  /// Prints a template with the settings detected from a recording. Settings that couldn't be
+  /// detected are omitted and reported as questions, and the exit status is then 1.
   private static void propose(Arguments arguments, Session session) {
     Template given = AnalysisArguments.template(arguments, session, BuiltIn.STANDARD);
     Recordings.Found recording =

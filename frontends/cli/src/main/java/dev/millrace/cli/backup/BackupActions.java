@@ -42,7 +42,9 @@ import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/// The actions of [BackupCommand].
+/// Implements the actions of `millrace backup` ([BackupCommand]), one method per action. A *target*
+/// is a folder or S3 location that holds backups. With a recovery key, most actions that read a
+/// target do so without needing the store.
 final class BackupActions {
 
   private final Arguments arguments;
@@ -62,8 +64,8 @@ final class BackupActions {
     return session.millrace();
   }
 
-  /// Fails if the home has no store. Opening such a home would create a store, but a restore needs
-  /// the home to be empty.
+  /// Fails if the data directory (home) has no store. Opening such a directory would create a
+  /// store, but a restore needs it to be empty.
   private void requireStore() {
     if (!Files.exists(session.home().resolve("catalog"))
         && !session.access().leadsToCluster(session.home())) {

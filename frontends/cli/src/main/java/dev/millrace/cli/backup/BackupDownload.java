@@ -23,7 +23,8 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// Runs `backup get`. Each file appears only when it is complete.
+/// Runs `backup get` with a local destination: it downloads files from a backup snapshot. Each file
+/// appears only when it is complete.
 final class BackupDownload {
 
   private final Session session;

@@ -26,7 +26,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// What `backup` and `health` print about backups.
+/// Formats what the `backup` and `health` commands print about backups.
 public final class BackupText {
 
   private static final String PAUSED =

@@ -20,7 +20,7 @@ import java.util.Optional;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
-/// Reads the address of a target and its secrets from the command line and the environment.
+/// Reads the address of a backup target and its secrets from the command line and the environment.
 public final class TargetArguments {
 
   static final String KEY_OPTION = "--recovery-key-stdin";

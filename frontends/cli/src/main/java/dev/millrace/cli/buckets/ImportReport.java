@@ -22,7 +22,8 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/// Counts and shows what an import does. Thread-safe.
+/// Collects the progress and results of `millrace import s3`, shows them in a progress bar, and
+/// prints the final summary. Thread-safe.
 final class ImportReport implements ImportListener, AutoCloseable {
   /// Things that an import never copies. It doesn't check whether a bucket has them either.
   private static final List<String> NEVER_CARRIED_OVER =
@@ -33,7 +34,8 @@ final class ImportReport implements ImportListener, AutoCloseable {
           "users",
           "objects that the source does not list (MinIO hides a/b while an object a exists)");
 
-  /// The failures after which the import goes on with the next key or bucket.
+  /// The failures that affect only one key or bucket, after which the import continues with the
+  /// next.
   private static final Set<ErrorCode> OF_ONE_NAME =
       Set.of(
           ErrorCode.BAD_INPUT,

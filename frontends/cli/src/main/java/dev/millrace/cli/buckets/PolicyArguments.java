@@ -13,7 +13,8 @@ import dev.millrace.model.cluster.ClusterStatus;
 import java.util.List;
 import java.util.Optional;
 
-/// Reads the storage policy that `mb` and `policy` are given, and explains policies.
+/// Parses the storage policy (replication or erasure coding) given to the `mb` and `policy`
+/// commands, and prints explanations of policies.
 public final class PolicyArguments {
   static final String FORMS =
       "The storage policy: replicated(COPIES), erasure(DATA,PARITY), or auto, which keeps one copy per machine, up to three";

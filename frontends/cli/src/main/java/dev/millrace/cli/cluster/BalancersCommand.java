@@ -10,7 +10,9 @@ import dev.millrace.model.cluster.BalancerStatus;
 import dev.millrace.model.cluster.BalancerStatus.Post;
 import java.util.Optional;
 
-/// Shows the primary and standby (auxiliary) balancers, which schedule jobs.
+/// `millrace balancers` shows the primary balancer, which schedules jobs, and its standby (the
+/// *auxiliary*). The epoch increases whenever the primary changes. The command also shows how many
+/// outdated commands and reports have been rejected.
 public final class BalancersCommand implements Command {
   @Override
   public void run(Arguments arguments, Session session) {

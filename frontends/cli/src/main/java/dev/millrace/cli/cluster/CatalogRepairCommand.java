@@ -14,8 +14,9 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/// Restores a lost catalog from its copies, rebuilds it from the chunks, or undoes either. The
-/// home's node must be stopped.
+/// `millrace catalog` restores a lost catalog (the metadata database) from its saved copies,
+/// rebuilds it from the stored data, or undoes either. It works directly on a node's data
+/// directory, so the node must be stopped.
 public final class CatalogRepairCommand implements Command {
   @Override
   public void define(Syntax syntax) {

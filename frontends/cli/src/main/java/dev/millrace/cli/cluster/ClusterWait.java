@@ -7,7 +7,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Function;
 
-/// Waits for a change in a cluster, and says what it is waiting for.
+/// Waits for a change in a cluster, and tells the user what it is waiting for.
 final class ClusterWait {
   private static final Duration PAUSE = Duration.ofMillis(250);
   private static final Duration TOLD_EVERY = Duration.ofSeconds(5);

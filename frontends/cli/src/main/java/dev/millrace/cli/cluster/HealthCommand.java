@@ -27,8 +27,9 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// Shows the redundancy ledger and the problems that need attention. The command fails unless the
-/// store is healthy.
+/// `millrace health` shows the problems that need attention, and the redundancy *ledger*: how many
+/// file versions are below their target number of copies, at risk or lost. The command fails unless
+/// the store is healthy.
 public final class HealthCommand implements Command {
   @Override
   public void define(Syntax syntax) {

@@ -20,8 +20,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Lists all unreadable versions for `health --lost`. The command fails if any version is lost or
-/// the ledger is still being counted.
+/// Lists all unreadable file versions for `millrace health --lost`. The command fails if any
+/// version is lost, or if the node is still counting them. That count is called the *ledger*.
 final class LostVersions {
   private LostVersions() {}
 

@@ -17,7 +17,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// Lists and changes the masters of a cluster.
+/// `millrace masters` lists, adds and removes a cluster's masters, which are the nodes that store
+/// the catalog. A new master copies the catalog, and then gets a *seat*: a vote in the Raft group.
 public final class MastersCommand implements Command {
   @Override
   public void define(Syntax syntax) {

@@ -10,7 +10,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Lists monitors, each with its nodes.
+/// `millrace monitors` lists the monitors (the supervisor processes that restart each machine's
+/// nodes), each with the nodes that it runs.
 public final class MonitorsCommand implements Command {
   @Override
   public void run(Arguments arguments, Session session) {

@@ -16,7 +16,8 @@ import dev.millrace.model.cluster.NodeStatus;
 import java.util.List;
 import java.util.Optional;
 
-/// Lists nodes.
+/// `millrace nodes` lists the nodes of a cluster, or the standalone node. In a cluster, the JSON
+/// output also lists *foreign* workers, which are external programs connected through a gateway.
 public final class NodesCommand implements Command {
   @Override
   public void run(Arguments arguments, Session session) {

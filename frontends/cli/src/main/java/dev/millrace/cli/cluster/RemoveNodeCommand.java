@@ -55,8 +55,8 @@ public final class RemoveNodeCommand implements Command {
     }
   }
 
-  /// Waits while the node is suspect. Within a few seconds, it either is marked as lost or responds
-  /// again.
+  /// Waits while the node is *suspect*, which means that it has recently stopped responding. Within
+  /// a few seconds, it is either marked as lost or responds again.
   private static void awaitVerdict(Member member, Session session) {
     ClusterWait.until(
         session,

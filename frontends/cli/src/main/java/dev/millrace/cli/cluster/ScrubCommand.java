@@ -63,8 +63,8 @@ public final class ScrubCommand implements Command {
     HealthCommand.print(problems, MachineNames.of(List.of()), session.out());
   }
 
-  /// Fetches the redundancy ledger. A scrub only reads the chunks that exist, whereas the ledger
-  /// also reveals missing ones.
+  /// Fetches the *ledger*, which counts the file versions that are lost or have too few copies. A
+  /// scrub only reads the chunks that exist, whereas the ledger also reveals missing ones.
   ///
   /// @return empty if the node's release doesn't support the request
   private static Optional<LedgerReport> ledger(Session session) {

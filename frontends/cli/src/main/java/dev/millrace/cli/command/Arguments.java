@@ -14,8 +14,9 @@ import org.apache.commons.cli.CommandLine;
 import org.apache.commons.cli.Option;
 import org.jspecify.annotations.Nullable;
 
-/// The arguments after the name of a command. A method that reads the value of an option returns
-/// empty when the option is not given, and throws [UsageException] when its value is wrong.
+/// The parsed arguments that follow a command's name: its options, and its positional arguments
+/// (*words*). A method that reads an option's value returns empty if the option isn't given, and
+/// throws [UsageException] if its value is invalid.
 public final class Arguments {
   private final CommandLine parsed;
   private final Subcommands subcommands;
@@ -45,7 +46,7 @@ public final class Arguments {
     return subcommands.choose(this);
   }
 
-  /// The typed options of this command that its action does not use.
+  /// Returns the options that the user gave but the chosen action doesn't use.
   public List<String> ignoredOptions() {
     if (subcommands.usages().isEmpty()) {
       return List.of();
@@ -162,12 +163,12 @@ public final class Arguments {
     return value(option).map(text -> Timestamps.parse(text, session.zone()));
   }
 
-  /// Reads one of two words, and returns whether it is `yes`.
+  /// Reads an option whose value must be either `yes` or `no`, and returns whether it is `yes`.
   public Optional<Boolean> either(String option, String yes, String no) {
     return value(option).map(text -> ValueParser.oneOf(option, text, yes, no).equals(yes));
   }
 
-  /// Reads the name of a constant, in lower case.
+  /// Reads an option whose value is the name of one of the `allowed` enum constants, in lower case.
   public <E extends Enum<E>> Optional<E> constant(String option, E[] allowed) {
     return value(option).map(text -> ValueParser.constant(option, text, allowed));
   }

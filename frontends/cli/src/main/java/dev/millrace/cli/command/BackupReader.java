@@ -11,7 +11,8 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/// Reads a backup in this process, without a store. All failures are `MillraceException`.
+/// Reads a backup directly in this process, without a running node or store. All failures are
+/// thrown as `MillraceException`.
 public interface BackupReader {
 
   /// Receives the progress of a long operation, on any thread. It can throw to cancel the
@@ -41,9 +42,9 @@ public interface BackupReader {
 
   SnapshotList snapshots();
 
-  /// Returns the percentage of the data that the store must verify to discover the damage that
-  /// [#files] encountered. The result is 0 if the damage has been noted in the target, and empty if
-  /// there is no new damage.
+  /// After [#files] has encountered damage in the backup, returns the percentage of the backup that
+  /// the store must verify in order to discover that damage itself. Returns 0 if the damage has
+  /// already been recorded in the backup, and empty if there is no new damage.
   Optional<Integer> percentToVerify();
 
   BackupReport verify(int percent, ProgressListener listener);
@@ -55,10 +56,10 @@ public interface BackupReader {
   String files(
       Optional<String> snapshot, ObjectName name, StopSignal stop, Consumer<SavedFile> action);
 
-  /// Restores the store into an empty home.
+  /// Restores the store into an empty data directory, `home`.
   ///
-  /// @param cluster whether to restore only the catalog, leaving the files in the backup until the
-  ///   home has started a cluster
+  /// @param cluster whether to restore only the catalog, leaving the files in the backup until a
+  ///   cluster has been started from that directory
   BackupReport restore(
       Optional<String> snapshot,
       Path home,

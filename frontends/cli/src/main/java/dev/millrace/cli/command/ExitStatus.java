@@ -8,7 +8,8 @@ public final class ExitStatus {
   /// Something failed, and standard error says what.
   public static final int FAILED = 1;
 
-  /// The reader of the output closed it. Other tools end with the same status after SIGPIPE.
+  /// The process that was reading the output closed the pipe. Other tools exit with the same status
+  /// after SIGPIPE.
   public static final int READER_GONE = 141;
 
   /// The command line itself was wrong.

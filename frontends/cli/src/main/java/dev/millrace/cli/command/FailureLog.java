@@ -7,7 +7,7 @@ import java.util.List;
 public final class FailureLog extends Exception {
   private static final long serialVersionUID = 1;
 
-  /// @param lines safe to print on a terminal
+  /// @param lines the log lines, which must already be safe to print on a terminal
   public FailureLog(List<String> lines) {
     super(String.join("\n", lines), null, false, false);
   }

@@ -21,14 +21,17 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/// Gives the command line access to a node. All failures are `MillraceException`.
+/// Gives the command line access to a node. A *home* is the data directory of a node, or a folder
+/// that only holds a login to a remote cluster. Depending on the home, a command either connects to
+/// a running node or opens the store in its own process. All failures are `MillraceException`.
 public interface NodeAccess {
   /// Connects to the home's running node, or opens the node in this process until the result is
   /// closed. Creates the home if it is missing. Fails with HOME_IN_USE, HOME_VERSION, KEY_MISSING
   /// or KEY_WRONG.
   Millrace open(Path home, LockTimeout waiting);
 
-  /// Makes a disk or sandbox call to the home's own cluster node, which may not serve the API.
+  /// Makes an admin call about disks or the sandbox to the cluster node that runs in this home,
+  /// even if that node doesn't serve the API.
   ///
   /// @return empty, without making the call, if the home doesn't belong to a cluster node
   <T> Optional<T> atMember(Path home, Function<Admin, T> call);
@@ -55,7 +58,7 @@ public interface NodeAccess {
             + ": this needs a local node, which the portable client doesn't include: run it on a Linux machine with the full Millrace package");
   }
 
-  /// Returns a reader that gets shared files from storage nodes.
+  /// Returns a reader that downloads the file behind a share link directly from the storage nodes.
   LinkPlan.Reader linkReader();
 
   /// Returns the interface for running nodes as separate processes.
@@ -64,10 +67,12 @@ public interface NodeAccess {
   /// The programs that every node has. Needs no home.
   List<InstructionInfo> programs();
 
-  /// Whether the node of a home may have programs of plug-ins. Does not change the home.
+  /// Returns whether the home's node may have plug-ins, which add programs. Does not change the
+  /// home.
   boolean hasPlugins(Path home);
 
-  /// Whether the commands of a home go to a cluster, whose other nodes may have further programs.
+  /// Returns whether commands for this home are sent to a cluster, whose other nodes may have
+  /// additional programs.
   boolean leadsToCluster(Path home);
 
   /// Whether [#open] would connect to a server instead of opening the home in this process.
@@ -75,8 +80,8 @@ public interface NodeAccess {
     return leadsToCluster(home);
   }
 
-  /// Runs the home's node until the terminal's interrupts ask it to stop. Throws HOME_IN_USE at
-  /// once when a node runs already.
+  /// Runs the home's node until the user interrupts it. Fails at once with HOME_IN_USE if a node is
+  /// already running there.
   ///
   /// @return the exit status
   int up(UpRequest request, LockTimeout waiting, Terminal terminal);
@@ -91,7 +96,7 @@ public interface NodeAccess {
   /// @param controlGroup whether to try to create a cgroup
   record VolunteerRequest(
       ClientSocket.Address gateway, String token, VolunteerLimits limits, boolean controlGroup) {
-    /// Leaves the token out: it is a secret.
+    /// Omits the token, which is a secret.
     @Override
     public String toString() {
       return "VolunteerRequest[" + gateway + ", " + limits + "]";
@@ -110,9 +115,9 @@ public interface NodeAccess {
     }
   }
 
-  /// How to run a node.
+  /// The options for running a node with `millrace up`.
   ///
-  /// @param settings replace those in `millrace.toml`, by key
+  /// @param settings values that override those in `millrace.toml`, by key
   record UpRequest(Path home, Map<String, String> settings, ClusterOptions clusterOptions) {
     public UpRequest {
       settings = Map.copyOf(settings);
@@ -137,7 +142,7 @@ public interface NodeAccess {
       labels = Map.copyOf(labels);
     }
 
-    /// Leaves the token out: it is a secret.
+    /// Omits the token, which is a secret.
     @Override
     public String toString() {
       return "ClusterOptions[" + roles + ", " + labels + "]";
@@ -176,7 +181,7 @@ public interface NodeAccess {
   /// HOME_IN_USE, or with PRECONDITION_FAILED if the home isn't a master's or the cluster has a
   /// leader.
   ///
-  /// @return the new lineage
+  /// @return the cluster's new lineage, a number that increases with each recovery of its catalog
   long recoverMasters(Path home, LockTimeout waiting);
 
   /// Opens a backup with its recovery key. Needs no home. Fails with KEY_WRONG.

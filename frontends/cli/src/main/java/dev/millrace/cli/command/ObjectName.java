@@ -10,8 +10,8 @@ import dev.millrace.model.VersionId;
 import java.util.List;
 import java.util.Optional;
 
-/// A name on the command line: a bucket, and the text after its first slash. It can begin with
-/// `mr://`.
+/// The name of a stored file or folder as typed on the command line, split into its bucket and the
+/// text after the first slash. It may begin with `mr://`.
 ///
 /// @param path the key or prefix; empty for the bucket itself
 public record ObjectName(BucketName bucket, String path) {
@@ -36,7 +36,7 @@ public record ObjectName(BucketName bucket, String path) {
     return new ObjectName(new BucketName(bucket), slash < 0 ? "" : name.substring(slash + 1));
   }
 
-  /// Parses all names, so that a wrong one is found before anything is done.
+  /// Parses all names up front, so that an invalid one is reported before anything is done.
   public static List<ObjectName> parseAll(List<String> words) {
     return words.stream().map(ObjectName::parse).toList();
   }

@@ -8,9 +8,9 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/// Runs many transfers at the same time, on virtual threads. The total size of the running
-/// transfers is limited. So there are up to sixteen small files at the same time, but only two
-/// large ones, which are enough to keep the disks busy.
+/// Runs file transfers concurrently, on virtual threads. Larger files count for more against the
+/// limit: up to sixteen small files are transferred at once, but only two large ones, which are
+/// enough to keep the disks busy.
 public final class Parallel implements AutoCloseable {
   private static final int PERMITS = 16;
   private static final int MIDDLE_PERMITS = 4;

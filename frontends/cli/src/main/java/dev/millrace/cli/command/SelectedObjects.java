@@ -55,7 +55,7 @@ public record SelectedObjects(BucketName bucket, KeySelection selection, boolean
     return new StoredSelection(files, bucket, selection, allVersions);
   }
 
-  /// Lists the selected objects, and throws the failure of [#nothing] when there are none.
+  /// Lists the selected objects, and throws the error from [#nothing] if there are none.
   public Iterator<Listed> listOrFail(Files files) {
     Iterator<Listed> listing = list(files);
     if (!listing.hasNext()) {

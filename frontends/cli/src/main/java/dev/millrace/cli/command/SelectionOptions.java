@@ -47,7 +47,7 @@ public record SelectionOptions(Reach reach, KeyFilter filter) {
     return !filter.equals(KeyFilter.ALL);
   }
 
-  /// Refuses a filter for a single object.
+  /// Rejects `--include` and `--exclude`. Call this when the name selects a single object.
   public void refuseFilter() {
     if (filtered()) {
       throw new UsageException(

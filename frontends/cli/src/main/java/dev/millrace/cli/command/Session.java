@@ -42,13 +42,15 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The state of one command invocation: its output, its connection to the node (opened on first
-/// use), its exit status and its stop signal.
+/// use), its exit status and its stop signal. The *home* is the data directory, which determines
+/// the node or cluster that the command uses.
 public final class Session implements AutoCloseable {
   private static final int DEFAULT_COLUMNS = 80;
   private static final int FEWEST_COLUMNS = 40;
 
-  /// The default wait for a home. It is long enough for a command that stores large files, and
-  /// short enough for a script to fail.
+  /// The default time to wait for another process to release the home. It is long enough for a
+  /// command that stores large files to finish, and short enough that a script eventually fails
+  /// instead of hanging.
   private static final Duration WAIT = Duration.ofMinutes(10);
 
   private final Terminal terminal;
@@ -229,7 +231,9 @@ public final class Session implements AutoCloseable {
     return new NodeAccess.LockTimeout(limit, this::printNotice, stop);
   }
 
-  /// A progress bar. It is shown on a terminal, or when --progress asks for it.
+  /// Creates a progress bar, which is shown on a terminal or with `--progress`.
+  ///
+  /// @param asked whether to show it in any case, unless `--no-progress` is given
   public Progress progress(String task, boolean asked) {
     boolean person = interactive();
     boolean wanted = person || asked || arguments.flag("--progress");
@@ -333,8 +337,8 @@ public final class Session implements AutoCloseable {
     }
   }
 
-  /// Reports a failure that affects only one of several things. The command continues, and its exit
-  /// status is 1.
+  /// Reports a failure that affects only one of the command's items, such as one file. The command
+  /// continues, and its exit status is 1.
   public void report(MillraceException error) {
     status = ExitStatus.FAILED;
     printError(terminal, addMachineNames(String.valueOf(error.getMessage())));
@@ -364,14 +368,13 @@ public final class Session implements AutoCloseable {
     }
   }
 
-  /// Runs `action` for each of several things. A failure that affects only one of them is reported,
-  /// and the others are still processed. A failure that affects all of them is thrown.
+  /// Runs `action` for each item. A failure that affects only one item is reported, and the others
+  /// are still processed. A failure that affects all of them is thrown.
   public <T> void each(Iterable<T> things, Consumer<T> action) {
     each(things, action, this::report);
   }
 
-  /// Runs `action` for each of several things, and passes a failure that affects only one of them
-  /// to `failed`.
+  /// Runs `action` for each item, and passes a failure that affects only that item to `failed`.
   public <T> void each(Iterable<T> things, Consumer<T> action, Consumer<MillraceException> failed) {
     for (T thing : things) {
       stop.check();

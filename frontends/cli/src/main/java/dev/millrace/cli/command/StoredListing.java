@@ -13,7 +13,8 @@ import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// A listing of any length, in order. It holds one page in memory at a time. Not thread-safe.
+/// Iterates over a bucket listing of any length, in key order. It holds one page in memory at a
+/// time. Not thread-safe.
 public final class StoredListing extends LookaheadIterator<StoredListing.Item> {
   /// An object or version, or a common prefix.
   ///

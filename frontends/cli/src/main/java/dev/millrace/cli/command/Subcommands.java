@@ -4,8 +4,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/// The actions (subcommands) of a command, such as `ls` and `add NAME`. [Syntax#actions] describes
-/// the format of the usage strings.
+/// The actions (subcommands) of a command, such as `ls` and `add NAME`. Each usage string gives an
+/// action's name, its positional arguments (*words*) and its options, as in `rm NAME --force`.
+/// `--*` stands for the options that no usage mentions. [Syntax#actions] describes the format in
+/// full.
 ///
 /// Commands dispatch on the action with a `switch`. A table of lambdas would slow startup, because
 /// the JVM generates a class for each lambda.

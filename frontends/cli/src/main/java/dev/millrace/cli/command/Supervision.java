@@ -9,10 +9,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/// Starts nodes as processes, and keeps them running. All failures are `MillraceException`.
+/// Starts nodes as separate processes, and keeps them running. A *home* is a node's data directory,
+/// and a *monitor* is a supervisor process that restarts a machine's nodes. All failures are
+/// `MillraceException`.
 public interface Supervision {
-  /// Runs a monitor until the terminal's interrupts ask it to stop, and then stops its nodes. Fails
-  /// with HOME_IN_USE when the home has a monitor already.
+  /// Runs a monitor until the user interrupts it, and then stops its nodes. Fails with HOME_IN_USE
+  /// if the home already has a monitor.
   void monitor(MonitorRequest request, Terminal terminal);
 
   /// Runs a cluster on this machine until the terminal is interrupted.

@@ -21,8 +21,8 @@ import org.apache.commons.cli.Options;
 import org.apache.commons.cli.ParseException;
 import org.apache.commons.cli.UnrecognizedOptionException;
 
-/// The options and arguments of one command. It is built only for the command that runs, because
-/// building it takes start-up time. See decision 17.
+/// Declares and parses the options and positional arguments (*words*) of one command. It is built
+/// only for the command that runs, because building it takes start-up time. See decision 17.
 public final class Syntax {
   private static final Set<String> FILE_LABELS = Set.of("FILE", "DIR", "OUT");
 
@@ -104,7 +104,7 @@ public final class Syntax {
     return option;
   }
 
-  /// The arguments that are not options.
+  /// Declares the positional arguments, and how many of them are allowed.
   public Syntax words(String label, int fewest, int most, String text) {
     fewestWords = fewest;
     mostWords = most;
@@ -222,8 +222,8 @@ public final class Syntax {
     checkText(parsed.getOptions());
     Arguments arguments = new Arguments(parsed, new Subcommands(name, usages), Set.of(), Map.of());
     List<String> words = arguments.words();
-    // The parser takes an unknown option before the first argument for an argument, so reject it
-    // here.
+    // In this mode, the parser treats an unknown option before the first positional argument as a
+    // positional argument, so reject it here.
     if (verbatim && !words.isEmpty() && looksLikeOption(words.getFirst())) {
       throw unknown(words.getFirst());
     }
@@ -294,7 +294,7 @@ public final class Syntax {
 
   private static void checkText(Option[] given) {
     for (Option option : given) {
-      // File names can have any bytes.
+      // Options that take a file name are exempt, because file names can contain any bytes.
       if (option.hasArg() && !FILE_LABELS.contains(option.getArgName())) {
         requireText("option", typed(option) + "=" + option.getValue(""));
       }

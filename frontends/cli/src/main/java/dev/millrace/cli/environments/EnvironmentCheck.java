@@ -18,8 +18,8 @@ import java.util.regex.Pattern;
 import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
 
-/// Inspects the files of an environment, and rejects an environment that no worker could run. Not
-/// thread-safe.
+/// Inspects the files of an environment (a conda environment or Python venv that commands can run
+/// in), and rejects one that no worker could run. Not thread-safe.
 final class EnvironmentCheck {
   private static final Pattern PLATFORM = Pattern.compile("\"subdir\": *\"([a-z0-9-]+)\"");
   private static final Pattern BASE_PYTHON = Pattern.compile("(?m)^home *= *(.*?)\\s*$");
@@ -33,6 +33,8 @@ final class EnvironmentCheck {
   private static final int RECORD_BYTES = (int) (32 * ByteUnits.MIB);
 
   private final String word;
+
+  /// The symbolic links seen so far that may lead outside the environment.
   private final Set<String> links = new HashSet<>();
   private boolean hasPrograms;
 
@@ -61,8 +63,8 @@ final class EnvironmentCheck {
     check.finish();
   }
 
-  /// The output of `docker export` can have a `bin` folder, and so pass for an environment.
-  /// Commands would then run among the worker's files instead of the container's.
+  /// Rejects the output of `docker export`. It can have a `bin` folder, and so pass for an
+  /// environment, but commands would then run among the worker's files instead of the container's.
   private void refuseRootFileSystem(String name) {
     if (ROOT_FILES.contains(name)) {
       throw refused(
@@ -89,6 +91,8 @@ final class EnvironmentCheck {
     }
   }
 
+  /// Inspects one file of the environment.
+  ///
   /// @param name the path in the environment
   /// @param content read only for the few files that describe the environment
   void add(String name, InputStream content) throws IOException {

@@ -17,7 +17,8 @@ import dev.millrace.model.ProgramFiles;
 import dev.millrace.model.image.ImageReference;
 import java.util.Optional;
 
-/// Resolves the name of an environment to its stored file.
+/// Resolves the name of an environment (a stored archive of software that commands can run in) to
+/// its stored file.
 public final class EnvironmentNames {
   private EnvironmentNames() {}
 
@@ -49,9 +50,9 @@ public final class EnvironmentNames {
     return ObjectRef.current(folder.bucket(), new ObjectKey(folder.path() + word));
   }
 
-  /// Returns the folder for the caller's own environments. The home's token uses a system bucket,
-  /// because it has no bucket of its own and any user could have created one with a well-known
-  /// name.
+  /// Returns the folder for the caller's own environments, which is in the account's bucket. The
+  /// built-in local administrator (`Caller.HOME`) uses a system bucket instead, because it has no
+  /// bucket of its own and any user could have created one with a well-known name.
   static ObjectName ownFolder(Session session) {
     String account = session.call(AccountOperations.ME, new None()).name();
     return new ObjectName(

@@ -18,8 +18,9 @@ import java.security.MessageDigest;
 import java.util.Map;
 import java.util.Optional;
 
-/// Collects an environment's archive in a temporary file, and then stores it unless it is identical
-/// to the current version. Not thread-safe.
+/// Collects the archive of an environment (a set of software, or a container image, that commands
+/// can run in) in a temporary file, and then stores it unless it is identical to the current
+/// version. Not thread-safe.
 final class EnvironmentUpload implements AutoCloseable {
   private final MessageDigest md5 = Digests.md5();
   private final Session session;

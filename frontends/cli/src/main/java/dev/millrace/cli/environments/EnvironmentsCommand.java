@@ -34,9 +34,10 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// Stores, lists and removes the environments in which commands run.
+/// Implements `millrace environments`, which stores, lists and removes the environments in which
+/// commands run: conda environments, venvs and container images.
 public final class EnvironmentsCommand implements Command {
-  /// `sha256:` and twelve digits.
+  /// The length of an abbreviated digest: `sha256:` and twelve digits.
   private static final int SHORT_DIGEST_CHARS = 19;
 
   private record Row(String name, Listed file, Optional<ImageInfo> image) {}

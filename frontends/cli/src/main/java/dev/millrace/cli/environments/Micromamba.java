@@ -13,8 +13,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.stream.Stream;
 
-/// Builds an environment from its `environment.yml`. The build runs on this machine, because
-/// sandboxes have no network access.
+/// Builds a conda environment from its `environment.yml` by running `micromamba`. The build runs on
+/// this machine, because sandboxes have no network access.
 final class Micromamba {
   private static final long LOOK_MILLIS = 100;
 
@@ -62,7 +62,8 @@ final class Micromamba {
     }
   }
 
-  /// micromamba's hook for the shell sets `MAMBA_EXE`, and may leave the tool off the `PATH`.
+  /// Finds the micromamba executable on the `PATH` or in `MAMBA_EXE`. Its shell hook sets that
+  /// variable, and may leave the tool off the `PATH`.
   private static Path find(Path file, Session session) {
     Terminal.ProcessContext around = session.terminal().context();
     return Stream.concat(

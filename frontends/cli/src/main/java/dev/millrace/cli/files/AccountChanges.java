@@ -36,8 +36,11 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /// Uses the audit log to work out what one account has changed in the selected files since a given
-/// time, so that `restore` can undo it. Versions are attributed to accounts by their IDs, never by
-/// their timestamps. Not thread-safe.
+/// time, so that `millrace restore` can undo it. Versions are attributed to accounts by their IDs,
+/// never by their timestamps. Not thread-safe.
+///
+/// The `Past` of a file, which the node supplies, describes its moves since that time and any
+/// *gaps* in its history, where versions have been destroyed.
 final class AccountChanges {
   /// How far before the requested time the log is read, because the gateways' clocks differ from
   /// the catalog's.
@@ -82,7 +85,7 @@ final class AccountChanges {
   private final Map<JobId, String> jobOwners = new HashMap<>();
   private final Map<ObjectKey, List<VersionId>> destroyed = new LinkedHashMap<>();
 
-  /// The versions that were written to each key after the time.
+  /// The versions that any account wrote to each key after the requested time.
   private final Map<ObjectKey, List<VersionId>> written = new HashMap<>();
 
   /// The keys that the account has changed and that haven't been passed to `visit` yet.
@@ -128,7 +131,7 @@ final class AccountChanges {
     return changes;
   }
 
-  /// Entries come newest first.
+  /// Records one audit entry. Entries arrive newest first.
   private void add(AuditEntry entry) {
     userActed |= entry.user().equals(user);
     switch (entry.action()) {

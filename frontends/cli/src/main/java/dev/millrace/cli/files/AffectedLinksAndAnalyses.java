@@ -25,8 +25,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/// Tracks the share links and analyses that refer to the files that a command removes, moves or
-/// restores.
+/// Tracks the *uses* of the files that a command removes, moves or restores: the share links and
+/// analyses that refer to them. It records the uses before the change, so that it can warn about or
+/// update them afterwards.
 final class AffectedLinksAndAnalyses {
   private final Session session;
   private final List<KeyScope> scopes;

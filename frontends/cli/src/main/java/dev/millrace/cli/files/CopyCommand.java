@@ -20,7 +20,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/// Copies objects by reference, or moves them: `cp` and `mv`.
+/// Implements `millrace cp` and `millrace mv`. A copy shares the original's stored data instead of
+/// rewriting it.
 public final class CopyCommand implements Command {
   private final boolean move;
 

@@ -28,8 +28,8 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Adds up sizes by folder, like `du`, and prints each folder after its subfolders. It needs one
-/// pass over the listing, and one sum for each depth.
+/// `millrace du` adds up sizes by folder, and prints each folder after its subfolders. It makes one
+/// pass over the listing, and keeps only one running total for each level of nesting.
 public final class DiskUseCommand implements Command {
 
   /// Limits how many files are listed for the total of a whole bucket. Beyond this, the catalog's
@@ -156,6 +156,8 @@ public final class DiskUseCommand implements Command {
       this.json = session.json() ? JsonOut.array(session.out()) : null;
     }
 
+    /// Prints the totals for one argument.
+    ///
     /// @param whole whether all current files of a bucket are selected
     void add(Files files, ObjectName name, SelectedObjects selected, boolean whole) {
       KeySelection selection = selected.selection();
@@ -203,7 +205,7 @@ public final class DiskUseCommand implements Command {
       }
     }
 
-    // The position in a key where the folders under the named one begin.
+    // Returns the index in `key` at which the subfolders of the requested folder begin.
     private static int begin(KeySelection selection, String key) {
       return selection.wildcards() || selection.under()
           ? key.length() - selection.path(key).length()

@@ -30,9 +30,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// `sync --check`: reads every local file, and fails unless the store has the same content under
-/// the same name. Times, modes and files that exist only in the store don't matter, except for an
-/// obsolete journal, which would roll its database back after a download.
+/// Implements `sync --check`: reads every local file, and fails unless the store has the same
+/// content under the same name. Times, modes and files that exist only in the store don't matter.
+/// The exception is an obsolete SQLite or DuckDB journal in the store, which would roll its
+/// database back after a download.
 final class FolderCheck {
   /// The output of `--json`. The paths are relative to the folder.
   ///

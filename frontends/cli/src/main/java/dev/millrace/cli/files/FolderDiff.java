@@ -29,7 +29,8 @@ final class FolderDiff extends LookaheadIterator<FolderDiff.Step> {
     /// A local entry that has no bytes to store.
     record Skipped(Path path, String why) implements Step {}
 
-    /// A Millrace home or data disk. Stored objects at the same path are skipped too.
+    /// A local folder that Millrace itself uses, as a data directory or data disk. It is skipped,
+    /// and so are stored objects at the same path.
     record Reserved(Path path, String why) implements Step {}
 
     /// A local entry that could not be read, so its contents are unknown.
@@ -44,7 +45,7 @@ final class FolderDiff extends LookaheadIterator<FolderDiff.Step> {
   private LocalTree.@Nullable Found local;
   private @Nullable Listed stored;
 
-  /// The path of the last [Step.Reserved].
+  /// The path of the last [Step.Reserved], under which stored objects are skipped.
   private @Nullable String reserved;
 
   /// @param listing a listing of everything under `prefix`

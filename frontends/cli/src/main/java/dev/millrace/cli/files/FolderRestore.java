@@ -48,9 +48,10 @@ import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// One run of `restore` over many objects. It only adds versions and delete markers, so it can be
-/// undone, and a second run changes nothing. It plans each batch of keys with [RestorePlanner] and
-/// then executes the steps, or only prints them in a dry run.
+/// One run of `millrace restore` over many objects. It only adds versions and delete markers, so it
+/// can be undone, and a second run changes nothing. For each batch of keys, it asks the node how
+/// they have moved since the requested time (their `Past`), and [RestorePlanner] decides on the
+/// steps. It then executes the steps, or only prints them in a dry run.
 final class FolderRestore {
   /// The failures that concern one key, after which the others are still restored.
   private static final Set<ErrorCode> OF_ONE_KEY =
@@ -69,7 +70,7 @@ final class FolderRestore {
 
   private final ChangePlan.Builder plan = new ChangePlan.Builder();
 
-  /// The former names of moved files that have been restored, and so have their content again.
+  /// The former names of moved files under which the content has already been restored.
   private final Set<String> back = ConcurrentHashMap.newKeySet();
 
   private boolean oldNode;

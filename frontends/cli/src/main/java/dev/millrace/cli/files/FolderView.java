@@ -33,6 +33,8 @@ final class FolderView extends LookaheadIterator<Item> {
     this.parts = new ArrayDeque<>(parts);
   }
 
+  /// Creates the view of a selection.
+  ///
   /// @param selected a selection with [Reach#TREE]
   /// @param delimiter the text that ends a folder name
   static FolderView of(Files files, SelectedObjects selected, String delimiter) {
@@ -120,8 +122,9 @@ final class FolderView extends LookaheadIterator<Item> {
     return null;
   }
 
-  /// Whether the key is the listed folder's own marker, which is hidden. A listing of versions
-  /// includes it, because its versions can be destroyed.
+  /// Whether the key is the marker object (an empty object whose key ends with `/`) of the listed
+  /// folder itself, which is hidden. A listing of versions includes it, because its versions can be
+  /// destroyed.
   private boolean isOwnMarker(String key) {
     return !allVersions && (key.equals(selection.name()) || key.equals(selection.name() + "/"));
   }

@@ -33,17 +33,21 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/// `sync --watch`: uploads each file in a folder once it has stopped changing. Only [#status] is
-/// thread-safe.
+/// Implements `sync --watch`, which uploads each file in a folder once it has stopped changing,
+/// such as the output of a lab instrument. Only [#status] is thread-safe.
 ///
 /// The folder is polled, because change notifications miss what other machines write to a network
 /// share. The store is opened only when there is work, so an idle watcher neither loads the server
-/// nor locks a local home.
+/// nor locks a local data directory.
+///
+/// Two kinds of file are special. A *marker* is a file that an instrument writes to signal that its
+/// run is complete. A *journal* is a temporary file that accompanies a database, such as SQLite's
+/// `-wal` file.
 ///
 /// Each [#step] scans the folder ([WatchedFiles]), verifies recent uploads, uploads ordinary files
 /// ([WatchUploads]), deletes obsolete journals ([MissingFiles]), and only then uploads markers.
 /// That order is what lets a rule treat a stored marker as proof of a complete run. The
-/// [UploadHistory] carries what was stored across restarts.
+/// [UploadHistory] remembers what was stored across restarts.
 final class FolderWatch {
   private static final Duration MAX_SCAN_PAUSE = Duration.ofSeconds(5);
   private static final Duration MAX_OUTAGE_PAUSE = Duration.ofSeconds(30);
@@ -52,12 +56,15 @@ final class FolderWatch {
   /// A large folder is scanned less often, so that scans take at most a tenth of the time.
   private static final int PAUSE_PER_SCAN_TIME = 9;
 
-  /// Further files wait for the next scan.
+  /// The maximum number of files that one step uploads. Further files wait for the next scan.
   private static final int MAX_BATCH_FILES = 50_000;
 
-  /// Further verification waits for the next step, so that it doesn't delay uploads for long.
+  /// The maximum amount of data that one step verifies. Further verification waits for the next
+  /// step, so that it doesn't delay uploads for long.
   private static final long MAX_VERIFY_BYTES = ByteUnits.GIB;
 
+  /// The options of `sync --watch`.
+  ///
   /// @param settle how long a file must stay unchanged before it is uploaded
   record Options(
       Path source,
@@ -68,7 +75,10 @@ final class FolderWatch {
       Duration settle,
       Safeguards safeguards) {}
 
-  /// @param markers matches additional marker names, or is [KeyFilter#ALL] if there are none
+  /// The options that protect against incomplete runs and accidental deletions.
+  ///
+  /// @param markers matches additional names of marker files, or is [KeyFilter#ALL] if there are
+  ///   none
   /// @param maxDelete how many files may be deleted at once without confirmation
   record Safeguards(KeyFilter markers, Optional<Integer> maxDelete) {
     static final Safeguards DEFAULT = new Safeguards(KeyFilter.ALL, Optional.empty());
@@ -104,7 +114,7 @@ final class FolderWatch {
   private Duration scanTime = Duration.ZERO;
   private OptionalLong firstScanNanos = OptionalLong.empty();
 
-  /// Whether the settle time has passed since the first scan.
+  /// Whether the settle time (how long a file must stay unchanged) has passed since the first scan.
   private boolean warmedUp;
 
   private final Instant started;
@@ -222,7 +232,8 @@ final class FolderWatch {
           path
               + ": not uploaded yet, because it keeps changing: it is uploaded when it stops, or you can skip it with --exclude");
     }
-    // Failures and conflicts were printed when they happened.
+    // Upload failures and conflicts were printed when they happened, so they are only added to the
+    // status here.
     currentProblems =
         Stream.of(problems, summary(files.failures()), summary(files.conflicts()))
             .flatMap(Collection::stream)
@@ -369,7 +380,8 @@ final class FolderWatch {
           "%s: this marker is waiting for %s: fix that file, or skip it with --exclude"
               .formatted(path, blocker.get()));
     }
-    // Journals that disappeared before a restart are only noticed after the settle time.
+    // Hold markers back after a restart, because journals that disappeared in the meantime are only
+    // noticed after the settle time.
     return warmedUp && blocker.isEmpty();
   }
 

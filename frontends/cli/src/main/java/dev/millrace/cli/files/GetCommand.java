@@ -203,7 +203,8 @@ public final class GetCommand implements Command {
     reportJson(object.info(), total, target, session);
   }
 
-  // A pipe or device can't be replaced by a link, so the link's bytes are written to it instead.
+  // Whether a stored symbolic link may be created at `target`. A pipe or device can't be replaced
+  // by a link, so the link's bytes are written to it instead.
   private static boolean replaceable(Path target) {
     return !java.nio.file.Files.exists(target) || SpecialFiles.isFile(target);
   }
@@ -249,8 +250,8 @@ public final class GetCommand implements Command {
           name -> {
             SelectedObjects selected = SelectedObjects.of(files, name, options, false);
             if (!selected.selection().single()) {
-              // This source may write to an earlier subfolder, whose files must exist for
-              // collisions to be detected.
+              // Wait for the running downloads. This source may write into a subfolder of an
+              // earlier source, and collisions are detected only with files that already exist.
               parallel.awaitRunning();
             }
             Iterator<Listed> listing = selected.listOrFail(files);

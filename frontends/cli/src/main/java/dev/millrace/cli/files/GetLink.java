@@ -43,7 +43,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /// Runs `get URL`, which downloads the file or folder behind a share link. It needs no account and
-/// no home.
+/// no local data directory.
 final class GetLink {
   private static final List<String> OWN = List.of("--password-stdin", "--fingerprint");
   private static final List<String> OTHERS =

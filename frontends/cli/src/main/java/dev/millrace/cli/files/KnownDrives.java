@@ -12,10 +12,10 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// The mount points that `sync` has uploaded files from, kept in the home with one path per line.
-/// They let `sync --delete` tell a disconnected drive from a folder that was emptied on purpose.
-/// Windows needs no such list, because a disconnected drive leaves no empty folder there. Not
-/// thread-safe.
+/// The mount points that `sync` has uploaded files from, kept in Millrace's data directory (home)
+/// with one path per line. They let `sync --delete` tell a disconnected drive from a folder that
+/// was emptied on purpose. Windows needs no such list, because a disconnected drive leaves no empty
+/// folder there. Not thread-safe.
 final class KnownDrives {
   private final Session session;
   private final Path file;
@@ -28,7 +28,7 @@ final class KnownDrives {
     this.file = session.home().resolve("watch").resolve("drives");
   }
 
-  /// Notes the drive of a folder that contains a file.
+  /// Remembers the drive of a folder in which a file was found.
   void recordDrive(Path folder) {
     String drive = drives.of(folder);
     if (drive.startsWith("/") && !drive.equals("/")) {

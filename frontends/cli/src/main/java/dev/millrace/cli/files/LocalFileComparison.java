@@ -38,7 +38,8 @@ public final class LocalFileComparison {
         && stored.file().modified().equals(file.attributesLike(stored.file()).modified());
   }
 
-  // A file that can't be digested is transferred again, and the transfer then reports the problem.
+  // If the file can't be hashed, it counts as different. It is then transferred again, and the
+  // transfer reports the problem.
   private static boolean sameDigest(LocalFile file, String etag, StopSignal stop) {
     try {
       return etag.equals(FileDigest.md5(file, stop));

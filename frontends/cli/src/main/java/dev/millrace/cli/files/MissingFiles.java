@@ -32,14 +32,14 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/// Decides what happens to the stored copies of files that have disappeared from a watched folder.
-/// Not thread-safe.
+/// Decides what happens to the stored copies of files that have disappeared from a folder that
+/// `sync --watch` uploads. Not thread-safe.
 ///
-/// A journal or temporary file is deleted once its program has finished. Other files are deleted
-/// only with `--delete`. A disappearance that may be an accident is *held*: nothing is deleted, and
-/// it is reported until the files return or someone confirms it. The held paths are listed in a
-/// file next to the [UploadHistory], and [#confirm] renames that file, so it approves exactly those
-/// paths.
+/// The stored copy of a database journal (such as SQLite's `-wal` file) or of a temporary file is
+/// deleted once the program that wrote it has finished. Other files are deleted only with
+/// `--delete`. A disappearance that may be an accident is *held*: nothing is deleted, and it is
+/// reported until the files return or someone confirms it. The held paths are listed in a file next
+/// to the [UploadHistory], and [#confirm] renames that file, so it approves exactly those paths.
 final class MissingFiles {
   /// By default, deleting more files than this at once needs confirmation.
   private static final int DEFAULT_MAX_DELETE = 20;
@@ -62,8 +62,8 @@ final class MissingFiles {
   private final Set<String> confirmed = new HashSet<>();
 
   /// Journals and temporary files that have disappeared, and whose stored copies may be obsolete. A
-  /// journal stays here while it is needed, since a later version of its database makes it
-  /// obsolete.
+  /// journal whose stored copy is still needed stays in this set, because a later version of its
+  /// database will make it obsolete.
   private final Set<String> leftovers = new TreeSet<>();
 
   private final Map<String, String> cleanupFailures = new HashMap<>();
@@ -124,15 +124,17 @@ final class MissingFiles {
         .toList();
   }
 
-  /// Protects all known files until they are seen again. Otherwise, the first file that an
-  /// instrument writes to a disconnected drive's mount point would delete all the others.
+  /// Holds all known files until they are seen again, so that none is deleted. Otherwise, the first
+  /// file that an instrument writes to a disconnected drive's mount point would cause all the
+  /// others to be deleted.
   void holdAll() {
     heldChanged |= held.addAll(expected());
   }
 
   /// Processes the result of a scan, and any confirmation from the user.
   ///
-  /// @param gone the files that have now been missing for the settle time
+  /// @param gone the files that have been missing for as long as a file must stay unchanged before
+  ///   it is uploaded
   void update(Collection<String> gone) {
     heldChanged |= held.removeIf(files::isPresent);
     confirmed.removeIf(files::isPresent);
@@ -229,9 +231,9 @@ final class MissingFiles {
     return obsolete;
   }
 
-  /// Whether the program removed the file itself. If someone deletes a crashed run to free the
-  /// disk, the database disappears too or is older than its journal, and the stored journal is
-  /// still needed.
+  /// Whether a journal or temporary file was removed by the program that wrote it. If someone
+  /// deletes a crashed run to free the disk, the database disappears too or is older than its
+  /// journal, and the stored journal is still needed.
   private boolean hasFinished(String path) {
     Optional<String> database = SpecialFileNames.databaseOf(path);
     Optional<Entry> own = history.get(path);
@@ -281,7 +283,8 @@ final class MissingFiles {
     }
   }
 
-  /// A database in or below `folder` that must be stored before its journal can be deleted.
+  /// Returns a database in or below `folder` that must be uploaded before the stored copy of its
+  /// journal can be deleted, if there is one.
   Optional<String> databaseWithLeftover(String folder) {
     return leftovers.stream()
         .filter(path -> path.startsWith(folder))
@@ -313,8 +316,9 @@ final class MissingFiles {
     extra.keySet().removeIf(path -> files.contains(path) || held.contains(path));
     holdSuspicious(extra, present);
     extra.keySet().removeAll(held);
-    // A file that returns later must be uploaded again, even if the watcher is killed right now.
-    // A journal is remembered until it is really deleted, because its marker has to wait for that.
+    // Update the history first, so that a file that returns later is uploaded again even if the
+    // watcher is killed right now. A journal is remembered until it is really deleted, because the
+    // marker file that signals a complete run has to wait for that.
     extra.keySet().stream().filter(path -> !leftovers.contains(path)).forEach(history::remove);
     var _ = history.save();
     try (Parallel parallel = new Parallel(session.stop())) {

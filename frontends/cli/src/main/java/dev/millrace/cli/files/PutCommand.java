@@ -124,7 +124,8 @@ public final class PutCommand implements Command {
       return new Uploads(session, requireFull);
     }
 
-    // A source that can't be read is reported, and the others are still stored.
+    // Resolves the sources that the user typed. One that can't be read is reported, and the others
+    // are still stored.
     private List<PutSource> look(List<String> typed) {
       List<PutSource> found = new ArrayList<>();
       for (String source : typed) {

@@ -19,13 +19,13 @@ import java.util.PriorityQueue;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// A file or folder to store, and the key or prefix that it goes to.
+/// A local file or folder that `put` uploads, and the key or prefix that it goes to.
 ///
 /// @param typed as written on the command line
 /// @param folder whether it is a folder
 /// @param contents whether only the contents of the folder are stored, without the name of the
 ///   folder
-/// @param key the key of a file, or the beginning of the keys of a folder's files
+/// @param key the key of a file, or the common prefix of the keys of a folder's files
 record PutSource(String typed, Path path, boolean folder, boolean contents, String key) {
   /// Reads a source from the command line.
   ///

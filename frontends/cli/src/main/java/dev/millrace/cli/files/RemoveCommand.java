@@ -106,8 +106,8 @@ public final class RemoveCommand implements Command {
       }
     }
 
-    // The key of an object may end with a slash. Removing only this object does not remove a
-    // folder.
+    // Deletes a single object. Its key may end with a slash, in which case only that object is
+    // removed, and not the folder's contents.
     private void one(ObjectName name) {
       options.refuseFilter();
       try {

@@ -15,7 +15,8 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/// Makes earlier versions the current ones.
+/// `millrace restore` makes earlier versions of files current again. It restores one version, all
+/// deleted files in a folder, or a folder's state at a given time.
 public final class RestoreCommand implements Command {
   @Override
   public void define(Syntax syntax) {

@@ -22,9 +22,13 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/// Decides what a restore does with each key, without changing anything. A history lists a key's
-/// versions newest first, and is empty if they have been moved to another name. See
+/// Decides what `millrace restore` does with each key, without changing anything. See
 /// `docs/design/files.md`.
+///
+/// Each method gets the key's *history*: its versions, newest first, or an empty list if they have
+/// been moved to another name. A `Past` describes what has happened to the key since the restore
+/// time. It has the former names of versions that were moved here, the *departure* of a file that
+/// was moved away, and the *gaps* where versions were destroyed.
 ///
 /// @param suspended whether the bucket's versioning is suspended
 /// @param delete whether to remove files that didn't exist at the restore time
@@ -205,7 +209,8 @@ record RestorePlanner(
   }
 
   /// Returns the step, or a failure if it could destroy data. While versioning is suspended, a new
-  /// version replaces the null version, and a listing doesn't show which version that is.
+  /// version permanently replaces the one with the id `null`, and a listing doesn't show which
+  /// version that is.
   private List<RestoreStep> unlessDestructive(
       ObjectKey key, List<Listed> history, Optional<Listed> wanted, RestoreStep step) {
     return suspended
@@ -232,7 +237,8 @@ record RestorePlanner(
     return List.of(new Message(key, why, true));
   }
 
-  /// Whether the current version is lost, and the wanted one has the same bytes in other chunks.
+  /// Whether the current version's data is lost while the wanted version is still readable, so that
+  /// restoring it repairs the file even if their contents are the same.
   private boolean repairs(Listed current, Listed wanted) {
     ObjectRef now = selected.ref(current);
     return !current.equals(wanted)

@@ -5,8 +5,8 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Recognizes, by their names, the files that a watcher treats specially. All paths are relative to
-/// the watched folder and use `/`.
+/// Recognizes, by their names, the files that `sync --watch` treats specially: completion markers,
+/// database journals and temporary files. All paths are relative to the watched folder and use `/`.
 final class SpecialFileNames {
   private static final Pattern MARKER =
       Pattern.compile(
@@ -24,7 +24,8 @@ final class SpecialFileNames {
 
   private SpecialFileNames() {}
 
-  /// Whether the file is a marker, which announces that a run is complete.
+  /// Whether the file is a marker, which an instrument or program writes to announce that the
+  /// folder's data is complete.
   ///
   /// @param extra matches additional marker names, or is [KeyFilter#ALL] if there are none
   static boolean isMarker(String path, KeyFilter extra) {

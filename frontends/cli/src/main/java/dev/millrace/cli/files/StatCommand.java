@@ -127,8 +127,8 @@ public final class StatCommand implements Command {
             + Printable.count(from.inputCount(), "input"));
   }
 
-  /// Explains where an object comes from. Returns empty when no job made the object, or when the
-  /// record of the job was deleted.
+  /// Explains which job and inputs produced an object. Returns empty if no job produced it, or if
+  /// the job's record was deleted.
   private static Optional<Explanation> explain(ObjectInfo found, Session session, int mostInputs) {
     if (found.producer().isEmpty()) {
       return Optional.empty();

@@ -36,11 +36,14 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/// One run of `sync`. The first pass copies everything that is missing or different. With
-/// `--delete`, a second pass over both sides removes what only the target has. That pass runs only
-/// if nothing failed, because an entry that couldn't be read may still exist. A download that is
-/// blocked by a local folder with the file's name, or by a file with a parent folder's name, waits
-/// until the second pass has removed the obstacle.
+/// One run of `millrace sync`, in either direction. The first pass copies everything that is
+/// missing or different. With `--delete`, a second pass over both sides removes what only the
+/// target has. That pass runs only if nothing failed, because an entry that couldn't be read may
+/// still exist.
+///
+/// A download can be blocked by a local folder that has the file's name, or by a local file that
+/// has the name of one of its parent folders. It is then postponed until the second pass has
+/// removed whatever is in the way.
 final class Sync {
   private final Session session;
   private final dev.millrace.client.Files files;
@@ -426,8 +429,8 @@ final class Sync {
     }
   }
 
-  /// Reads the local folder without following links, because what they lead to is not a part of the
-  /// folder.
+  /// Reads the local folder without following symbolic links, because their targets aren't part of
+  /// the folder.
   private LocalTree local(Path folder) {
     return tree(folder, SymlinkMode.KEEP);
   }

@@ -104,7 +104,7 @@ public final class TransferReport implements AutoCloseable {
     return new TransferReport(session, "get", Direction.DOWNLOAD, false, false, false);
   }
 
-  /// The progress of the single large file that is being sent.
+  /// Shows the progress of a single large file.
   void at(long bytes, long totalBytes) {
     progress.at(bytes, totalBytes, "");
   }
@@ -174,7 +174,7 @@ public final class TransferReport implements AutoCloseable {
     }
   }
 
-  /// An object was removed from the store, or would be in a dry run.
+  /// Reports that an object was removed from the store, or would be in a dry run.
   synchronized void removed(BucketName bucket, ObjectKey key) {
     removedCount++;
     if (dryRun || asJson) {
@@ -184,7 +184,7 @@ public final class TransferReport implements AutoCloseable {
     }
   }
 
-  /// A local file was removed, or would be in a dry run.
+  /// Reports that a local file was removed, or would be in a dry run.
   synchronized void removed(Path target) {
     removedCount++;
     if (dryRun || asJson) {

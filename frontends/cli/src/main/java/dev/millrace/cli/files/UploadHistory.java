@@ -25,7 +25,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/// What a watcher has stored, kept in the home so that it survives restarts. Not thread-safe.
+/// Remembers which files `sync --watch` (the *watcher*) has uploaded. It is saved in the local data
+/// directory, so that it survives restarts. Not thread-safe.
 ///
 /// The file is a log of tab-separated lines, in which a later line overrides an earlier one. It is
 /// rewritten when most of its lines are obsolete. A line that is lost or damaged costs little: that
@@ -39,8 +40,8 @@ final class UploadHistory {
   private static final int MAX_GONE_FILES = 100_000;
 
   enum Stage {
-    /// An upload has begun, and may or may not have succeeded. The ETag is that of the upload
-    /// before.
+    /// An upload has begun, and may or may not have succeeded. The entry's ETag is that of the
+    /// previous upload.
     SENDING,
     STORED,
     /// The file was stored, and has since disappeared from the folder.
@@ -49,8 +50,9 @@ final class UploadHistory {
 
   /// A local file as it was when it was stored.
   ///
-  /// @param checks how many more times its content is to be verified
-  /// @param drive as [dev.millrace.cli.local.Drives] identifies it
+  /// @param changeNanos the file's change time (`ctime`)
+  /// @param checks how many more times its content is to be compared with the store
+  /// @param drive the drive that held the file, as [dev.millrace.cli.local.Drives] identifies it
   record Entry(
       Stage stage,
       long sizeBytes,

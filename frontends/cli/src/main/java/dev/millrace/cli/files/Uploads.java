@@ -114,7 +114,8 @@ public final class Uploads {
         .requiringFull(requireFull);
   }
 
-  /// Standard input. An interrupt ends it with a failure, and not with an end of file.
+  /// Wraps standard input so that an interrupt ends it with a failure. An ordinary end of file
+  /// would store the truncated data.
   private static final class StoppableInput extends BlockInput {
     private final InputStream in;
     private final StopSignal stop;

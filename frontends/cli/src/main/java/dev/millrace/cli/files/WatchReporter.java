@@ -27,9 +27,10 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/// Sends a [FolderWatch]'s status to the server. It has its own thread and never touches the
-/// watched folder, so it keeps reporting while a scan hangs. A failed check-in never affects the
-/// uploads. Not thread-safe.
+/// Sends the status of `sync --watch` (a [FolderWatch]) to the server in regular *check-ins*, so
+/// that the server can raise alerts. It has its own thread and never touches the watched folder, so
+/// it keeps reporting while a scan hangs. A failed check-in never affects the uploads. Not
+/// thread-safe.
 ///
 /// Time is measured by counting ticks, so a PC that sleeps or corrects its clock doesn't look hung.
 final class WatchReporter {
@@ -38,7 +39,8 @@ final class WatchReporter {
   private static final Duration IDLE_INTERVAL = Duration.ofMinutes(5);
   private static final Duration CHANGE_INTERVAL = Duration.ofMinutes(1);
 
-  /// Shorter than the delay of an alert, so a watcher is back in time after a server outage.
+  /// The pause after a failed check-in. It is shorter than the server's delay before an alert, so
+  /// that after a server outage the watcher checks in before it is reported.
   private static final Duration RETRY_INTERVAL = Duration.ofSeconds(20);
 
   private static final Duration HUNG_AFTER = Duration.ofMinutes(5);
@@ -121,7 +123,8 @@ final class WatchReporter {
     }
   }
 
-  /// A local home without a running node is left alone, because opening it would lock it.
+  /// Sends one check-in. If the command uses a local store and no node is running, nothing is sent,
+  /// because opening the store would lock it.
   private static void send(WatcherReport report, Session session) {
     if (!session.access().hasServer(session.home())) {
       throw new MillraceException(ErrorCode.UNAVAILABLE, "check-in: no node is running");
@@ -131,6 +134,8 @@ final class WatchReporter {
     }
   }
 
+  /// Calls `tick` regularly until the watcher exits.
+  ///
   /// @param exit completes with the error, if any, when the watcher exits
   private void loop(CompletableFuture<Optional<String>> exit) {
     while (true) {
@@ -218,7 +223,8 @@ final class WatchReporter {
   }
 
   private WatcherReport report(WatchStatus status, List<String> problems, boolean exiting) {
-    // An upload is reported only once, so that later changes to this PC's clock can't move it.
+    // Report each upload only once. Times are sent as ages, so a later change to this PC's clock
+    // would otherwise shift the recorded time.
     Optional<Instant> upload =
         status.lastUpload().equals(reported.flatMap(Summary::upload))
             ? Optional.empty()
@@ -241,7 +247,8 @@ final class WatchReporter {
     return Math.max(0, clock.currentMillis() - time.toEpochMilli());
   }
 
-  /// The name is looked up once, because it identifies the watcher and may change with the network.
+  /// Returns this machine's name. It is looked up only once, because it identifies the watcher and
+  /// may change with the network.
   private String host() {
     if (host.isEmpty()) {
       host =

@@ -6,8 +6,8 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/// A snapshot of a [FolderWatch], which other threads may read. All times come from this machine's
-/// clock.
+/// A snapshot of the state of `sync --watch` (a [FolderWatch]), which other threads may read. All
+/// times come from this machine's clock.
 ///
 /// @param started when the watcher started
 /// @param lastScan when a scan of the folder last ended, successfully or not. It stops advancing if

@@ -42,9 +42,10 @@ import java.util.function.Predicate;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
-/// Uploads one batch of a watcher's due files over one connection. It compares each file with both
-/// the store and the [UploadHistory]: a file that is unchanged since its upload is never sent again
-/// just because someone removed or replaced the stored copy.
+/// Uploads one batch of files for `sync --watch` (the *watcher*), over one connection. The files
+/// are *due*: they have stopped changing, or need to be checked again. Each is compared with both
+/// the store and the [UploadHistory], so a file that is unchanged since its upload is never sent
+/// again just because someone removed or replaced the stored copy.
 ///
 /// A file that the store rejects, for example because it exceeds a quota, is reported and doesn't
 /// hold up the others. An outage is thrown. Transfers run on several threads, but their results are
@@ -98,8 +99,9 @@ final class WatchUploads {
     this.upload = new FolderUpload(session, new Uploads(session, false), report, options.upload());
   }
 
-  /// Uploads files in parallel, oldest first. The newest file of each folder may be a marker with
-  /// an unknown name, so it goes after the other files in and below its folder.
+  /// Uploads files in parallel, oldest first. The newest file of each folder goes after the other
+  /// files in and below that folder, because it may be a marker that tells readers that the folder
+  /// is complete.
   void inParallel(List<Due> batch) {
     list(batch);
     List<Due> ordered = batch.stream().sorted(OLDEST_FIRST).toList();
@@ -194,7 +196,8 @@ final class WatchUploads {
     }
   }
 
-  /// A new bucket with the old name, perhaps on another server, must receive all files again.
+  /// Clears the history if the bucket has been replaced by a new one with the same name, perhaps on
+  /// another server. That bucket must receive all files again.
   private void forgetOtherBucket() {
     session.files().buckets().stream()
         .filter(bucket -> bucket.name().equals(target.bucket()))

@@ -18,8 +18,9 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Decides from repeated scans of a folder which files are due for upload or verification. Not
-/// thread-safe.
+/// Decides for `sync --watch`, from repeated scans of a folder, which files are due for upload or
+/// verification. A *marker* is a file that announces that an instrument's run is complete, so it is
+/// uploaded only after the other files in its folder. Not thread-safe.
 ///
 /// A file has *settled* when two scans that are at least the settle time apart, and all scans
 /// between them, saw the same size, modification time, change time and mode. File times are never
@@ -32,7 +33,8 @@ import org.jspecify.annotations.Nullable;
 /// grows every 22 s is stored at intervals of about 40 s, 80 s, 160 s and so on, and again about 45
 /// s after its last write.
 final class WatchedFiles {
-  /// How often the content of an uploaded file is read again: soon after its upload, and later.
+  /// How many times an uploaded file is read again to verify that its content hasn't changed: once
+  /// soon after its upload, and once later.
   static final int CHECKS = 2;
 
   private static final int FIRST_CHECK_SETTLES = 6;
@@ -46,8 +48,9 @@ final class WatchedFiles {
   /// marker that is older than it.
   private static final int OVERDUE_SETTLES = 12;
 
-  /// Reading a change time takes a second system call, so the stored files of a large folder take
-  /// turns.
+  /// The approximate number of already stored files whose change time (ctime) is read in one scan.
+  /// Reading it takes a second system call, so in a large folder each scan checks a different
+  /// subset.
   private static final int CHANGE_TIMES_PER_SCAN = 2000;
 
   enum Action {
@@ -115,7 +118,8 @@ final class WatchedFiles {
   /// time.
   private final NavigableMap<String, State> missing = new TreeMap<>();
 
-  /// Why each file is not uploaded although the store lacks its content.
+  /// The files that aren't uploaded because someone removed or replaced their stored copy, each
+  /// with an explanation.
   private final NavigableMap<String, String> conflicts = new TreeMap<>();
 
   private final Set<String> foldersWithNewMarkers = new HashSet<>();
@@ -237,8 +241,9 @@ final class WatchedFiles {
     return gone;
   }
 
-  /// A new marker means that the files below its folder are finished. They need no more backoff,
-  /// and any change that they still hide must be found now.
+  /// A new marker means that the files below its folder are finished. Their uploads are no longer
+  /// delayed in case they grow, and they are verified now, in case their content changed without
+  /// their times changing.
   private void prepareForMarker(String path, State state) {
     int end = 0;
     while (!foldersWithNewMarkers.contains(path.substring(0, end))) {
@@ -276,7 +281,9 @@ final class WatchedFiles {
     return pending != null && pending.marker;
   }
 
-  /// A file that must be stored, or cleaned up, before this marker may be stored.
+  /// Returns a file that must be stored, or cleaned up, before this marker may be stored. Waiting
+  /// files that are older than the marker always block it. Newer ones block it only for
+  /// `OVERDUE_SETTLES` settle times.
   Optional<String> blocker(String marker) {
     State own = state(marker);
     String folder = SpecialFileNames.folder(marker);
@@ -297,7 +304,8 @@ final class WatchedFiles {
 
   private static Stream<Map.Entry<String, State>> below(
       NavigableMap<String, State> files, String folder) {
-    // Streams over a tail map count its entries first, so this one follows the keys instead.
+    // Follow the keys one by one, because a stream over a tail map would first count all its
+    // entries.
     return Stream.iterate(
         files.ceilingEntry(folder),
         entry -> entry != null && entry.getKey().startsWith(folder),

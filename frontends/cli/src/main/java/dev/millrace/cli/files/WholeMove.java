@@ -31,7 +31,8 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// `mv --whole`: moves files and folders as the console does.
+/// Implements `mv --whole`, which moves files and folders together with their version history,
+/// share links and permissions, as the console does.
 final class WholeMove {
   static final String OPTION = "--whole";
 
@@ -147,8 +148,8 @@ final class WholeMove {
         .anyMatch(it -> scope.covers(KeyScope.of(scope.bucket(), it.key())));
   }
 
-  /// Works out the destination of a file or folder. A selection can only map keys, so a folder is
-  /// mapped through a dummy key inside it.
+  /// Works out the destination of a file or folder. A `KeySelection` can only map file keys, so a
+  /// folder is mapped by way of a dummy key inside it.
   static Renamed rename(KeyScope from, KeySelection selection, ObjectName target) {
     String probe = from.folder() ? "x" : "";
     String place = selection.at(target.path(), from.path() + probe);

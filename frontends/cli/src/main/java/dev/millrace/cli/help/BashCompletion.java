@@ -160,7 +160,8 @@ public final class BashCompletion {
       program.options().forEach(option -> value("run:" + program.name() + ":", option));
     }
     for (CommandPage command : manual.commands()) {
-      // Flags with the name of a common option that takes a value.
+      // A command may have a flag with the same name as a global option that takes a value. List
+      // such flags first, so that they are matched as taking no value.
       command.options().stream()
           .filter(option -> option.value().isEmpty())
           .filter(option ->

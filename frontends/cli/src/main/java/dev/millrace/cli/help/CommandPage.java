@@ -2,11 +2,13 @@ package dev.millrace.cli.help;
 
 import java.util.List;
 
-/// The description of a command. All help pages about it are made from this.
+/// The description of a command, from which its help page, its man page section and its shell
+/// completion are generated.
 ///
-/// @param words the arguments, for example `FILE… BUCKET/KEY`; may be empty. Words in capitals are
-///   placeholders, and others are typed as they are
-/// @param options by name, without the options of all commands
+/// @param words the positional arguments, for example `FILE… BUCKET/KEY`; may be empty. Words in
+///   capitals are placeholders, and others are typed as they are
+/// @param wordsText the explanation of the positional arguments
+/// @param options sorted by name, without the global options
 /// @param examples complete command lines
 public record CommandPage(
     String name,

@@ -116,7 +116,8 @@ public final class ManPage {
     page.append('\n');
   }
 
-  /// Adds a paragraph in short lines. The caller has escaped its special characters.
+  /// Adds a paragraph, wrapped into short lines. The caller must have escaped its special
+  /// characters.
   private void text(String text) {
     StringBuilder line = new StringBuilder();
     for (String word : text.split(" ", -1)) {

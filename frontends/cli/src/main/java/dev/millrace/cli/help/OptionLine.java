@@ -22,7 +22,7 @@ public record OptionLine(
     return text + (repeatable ? "; can be repeated" : "");
   }
 
-  /// All its names, as they are typed.
+  /// Returns the option's short and long names, as they are typed.
   public List<String> names() {
     return shortName.isEmpty() ? List.of(longName) : List.of(shortName, longName);
   }

@@ -22,9 +22,9 @@ public final class PageText {
 
   private PageText() {}
 
-  /// The page of one command.
+  /// Formats the help page of one command.
   ///
-  /// @param common the options of all commands, which are named but not explained
+  /// @param common the global options, which are listed but not explained
   public static String of(CommandPage command, List<OptionLine> common) {
     PageText text = new PageText();
     text.page.append("Usage: ").append(command.usage()).append('\n');
@@ -70,7 +70,7 @@ public final class PageText {
     return text.page.toString();
   }
 
-  /// The options of all commands, for the list of commands.
+  /// Formats the global options, for the page that lists all commands.
   public static String of(List<OptionLine> common) {
     PageText text = new PageText();
     text.lines(common.stream().map(PageText::line).toList());
@@ -113,6 +113,8 @@ public final class PageText {
     wrap(text, 0);
   }
 
+  /// Appends a label and its explanation.
+  ///
   /// @param column the width of the labels
   private void append(Line line, int column) {
     page.append("  ").append(line.label());

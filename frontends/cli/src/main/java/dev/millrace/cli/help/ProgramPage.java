@@ -27,7 +27,7 @@ public record ProgramPage(
     return words.stream().flatMap(word -> WordKind.choices(word.longName()).stream()).toList();
   }
 
-  /// The beginning of its description, in one line.
+  /// Returns the first clause of the description, shortened to one line.
   public String summary() {
     String line = description.split("[:;.](?: |$)", 2)[0];
     return line.length() <= SUMMARY_CHARS ? line : line.substring(0, SUMMARY_CHARS - 1) + "…";

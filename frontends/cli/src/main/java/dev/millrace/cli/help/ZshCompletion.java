@@ -118,7 +118,8 @@ public final class ZshCompletion {
     specs(option).forEach(spec -> script.append(indent).append(quoted(spec)).append('\n'));
   }
 
-  /// A specification for each name of the option. Each name excludes the others.
+  /// Returns an `_arguments` specification for each name of the option. Unless the option is
+  /// repeatable, each name excludes the others.
   private static List<String> specs(OptionLine option) {
     String others = option.repeatable() ? "*" : "(" + String.join(" ", option.names()) + ")";
     boolean valued = !option.value().isEmpty();

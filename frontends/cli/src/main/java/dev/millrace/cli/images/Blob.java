@@ -8,7 +8,7 @@ import java.io.InputStream;
 import java.security.MessageDigest;
 import java.util.Optional;
 
-/// One of the files that make up an image: a layer, a manifest or a configuration.
+/// One of the files that make up a container image: a layer, a manifest or a configuration.
 ///
 /// @param digest the digest that its content must have, if one is known
 record Blob(String name, long sizeBytes, Optional<String> digest, Opener content) {

@@ -25,7 +25,7 @@ public enum Compression {
 
   static final int BUFFER_BYTES = (int) (64 * ByteUnits.KIB);
 
-  /// Consumes the first bytes of an archive.
+  /// Detects an archive's compression from its first bytes, which it consumes.
   static Compression of(InputStream archive) throws IOException {
     byte[] head = archive.readNBytes(TarConstants.DEFAULT_RCDSIZE);
     String hex = Text.hex(head);

@@ -29,7 +29,8 @@ import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
 import org.apache.commons.compress.archivers.tar.TarConstants;
 
-/// Merges the layers of one image into the archive that is stored, without unpacking anything.
+/// Merges the layers of a container image into the single tar archive that Millrace stores, without
+/// unpacking anything.
 ///
 /// The first pass over the layers builds a [LayerTree], and the second copies the files that remain
 /// in it. Both passes verify each layer's digests. The same image always gives the same bytes.
@@ -97,7 +98,8 @@ final class Flattener {
       scan(layer, (entry, position, _) -> tree.apply(entry, layer, position));
     }
     uncompressedBytes = 0;
-    // After a failure, closing the tar stream would only complain about its open entry.
+    // Close only the gzip stream. After a failure, closing the tar stream would just throw another
+    // error about its unfinished entry.
     try (OutputStream gzip = Compression.gzip(sink)) {
       var tar = new TarArchiveOutputStream(gzip, ISO_8859_1.name());
       tar.setLongFileMode(TarArchiveOutputStream.LONGFILE_GNU);
@@ -106,7 +108,8 @@ final class Flattener {
       addFile(tar, ImageSettings.CONFIG_ENTRY, config.bytes().toArray());
       addAll(tar, tree, EntryType.FOLDER);
       copyFiles(tar, tree);
-      // Symbolic links come last, so that no extracting program can be led through one.
+      // Symbolic links come last, so that a program that extracts the archive never writes a file
+      // through one.
       addAll(tar, tree, EntryType.SYMLINK);
       tar.finish();
     }
@@ -187,7 +190,7 @@ final class Flattener {
   }
 
   /// Builds a tar header. The worker will own all files, so the mode always lets the owner read
-  /// files and empty folders.
+  /// each file and delete the contents of each folder.
   private static TarArchiveEntry header(String path, Inode inode, long sizeBytes) {
     boolean folder = inode.type() == EntryType.FOLDER;
     byte flag =

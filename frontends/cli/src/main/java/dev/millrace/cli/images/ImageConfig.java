@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// An image's configuration: the JSON document whose digest is the image ID.
+/// A container image's configuration: the JSON document whose digest is the image ID.
 ///
 /// @param platform the operating system and architecture, such as `linux/amd64`
 /// @param layerDigests the digests of the uncompressed layers, bottom first
@@ -44,7 +44,8 @@ public record ImageConfig(
         json.get("rootfs").get("diff_ids").texts());
   }
 
-  /// Reads the fields that a configuration shares with the platform of an index entry.
+  /// Reads `os` and `architecture` as a platform such as `linux/amd64`. Both a configuration and
+  /// the `platform` object in an image index have these fields.
   static String platformOf(JsonValue json) {
     String system = json.get("os").text();
     String architecture = ImageInfo.architectureOf(json.get("architecture").text());

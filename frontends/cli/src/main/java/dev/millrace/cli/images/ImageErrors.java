@@ -22,6 +22,8 @@ final class ImageErrors {
         "the image has " + excess + ": build a smaller image, and pass data files with --with");
   }
 
+  /// Returns the error for an invalid entry in one of the image's layers.
+  ///
   /// @param name the entry's name, with one character for each byte
   static MillraceException entry(String name, String problem) {
     return MillraceException.invalid(

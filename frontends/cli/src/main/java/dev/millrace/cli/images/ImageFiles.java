@@ -15,7 +15,8 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/// The members of an image archive, or the files in an image folder.
+/// Gives access by name to the files of a container image, whether they are the members of an
+/// archive or the files in a folder.
 interface ImageFiles {
   int MAX_MEMBERS = 50_000;
   int MAX_NAME_BYTES = 1024;

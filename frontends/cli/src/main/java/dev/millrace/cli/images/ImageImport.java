@@ -88,7 +88,8 @@ public final class ImageImport {
     return own;
   }
 
-  /// Refuses a source that can only be a SIF image, judging by its name.
+  /// Rejects a source whose name shows that it is a Singularity or Apptainer (SIF) image, which
+  /// isn't supported.
   public static void refuseSif(String source) {
     if (source.matches("(?is)(library|shub|oras)://.*|(?!docker://).*\\.(sif|simg)")) {
       throw named(source, ImageErrors.sif());
@@ -125,7 +126,8 @@ public final class ImageImport {
     } catch (IOException | MillraceException _) {
       stop.check(); // Other failures recur, with a better message, when it is read.
     }
-    // The reader for conda archives would load an oversized header into memory.
+    // Treat an archive with an oversized tar header as an image, so that it is rejected safely. The
+    // reader for conda archives would load that header into memory.
     return hasManifest || (tar != null && tar.foundOversizedHeader());
   }
 
@@ -176,7 +178,8 @@ public final class ImageImport {
         });
   }
 
-  /// Accepts an image that was downloaded from a store, and so is flat already.
+  /// Copies an image that was downloaded from a Millrace store, whose layers are therefore already
+  /// merged.
   private ImageInfo copyStored(Path path, ImageConfig config, OutputStream sink)
       throws IOException {
     if (!config.platform().equals(platform)) {
@@ -195,7 +198,8 @@ public final class ImageImport {
         return flatten(ImageFiles.inArchive(file::read, file.size()), wanted, sink);
       }
     }
-    // The manifest usually comes last, and the layers must be read in its order.
+    // Decompress into a temporary file, because random access is needed: the manifest usually comes
+    // last, and the layers must be read in the order that it gives.
     try (var plain = EncryptedTempFile.create(EncryptedTempFile.systemFolder())) {
       decompress(path, plain.output());
       return flatten(ImageFiles.inArchive(plain::read, plain.sizeBytes()), wanted, sink);

@@ -40,7 +40,7 @@ final class ImageIndex {
   private int manifests;
 
   /// @param platform such as `linux/amd64`
-  /// @param wanted the name or ID of an image in the archive
+  /// @param wanted the name or ID of the image to choose, as given with `--image`
   ImageIndex(ImageFiles files, String platform, Optional<String> wanted) {
     this.files = files;
     this.platform = platform;
@@ -119,6 +119,8 @@ final class ImageIndex {
     return blobs;
   }
 
+  /// Reads one entry of an OCI index, which is either an image's manifest or a nested index.
+  ///
   /// @param parents the digests of the indexes through which this entry was reached
   private void readOci(JsonValue entry, List<String> names, List<String> parents)
       throws IOException {
@@ -242,7 +244,7 @@ final class ImageIndex {
       } else if (found.equals(platform)) {
         best = best == null || variant(entry).compareTo(variant(best)) < 0 ? entry : best;
       } else if (!found.startsWith("unknown/") && others.size() <= MAX_LISTED) {
-        // An unknown platform marks a build attestation, which isn't worth listing.
+        // The platform `unknown` marks a build attestation, which isn't worth listing.
         others.add(Text.printable(found, MAX_PLATFORM_CHARS));
       }
     }

@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Part of a manifest or configuration. A missing or null value reads as empty, and a value of the
-/// wrong type is refused.
+/// A JSON value in a container image's manifest or configuration. A missing or null value reads as
+/// empty, and a value of the wrong type is rejected as a damaged image.
 ///
 /// @param value a map, list, string, number or boolean
 record JsonValue(@Nullable Object value) {
@@ -67,7 +67,8 @@ record JsonValue(@Nullable Object value) {
     return as(String.class, "");
   }
 
-  /// Docker accepts a single string wherever it expects a list of words.
+  /// Returns the value as a list of strings. Like Docker, this accepts a single string in place of
+  /// a list.
   List<String> texts() {
     return value instanceof String one
         ? List.of(one)

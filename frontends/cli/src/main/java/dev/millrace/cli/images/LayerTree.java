@@ -13,8 +13,9 @@ import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/// The file tree that results from applying an image's layers in order. It holds only names and
-/// attributes, and records where each file's content can be found. Not thread-safe.
+/// The file tree that results from applying a container image's layers in order. It holds only
+/// names and attributes, and records where each file's content can be found. A layer deletes a file
+/// with a *whiteout*: an entry with the file's name prefixed by `.wh.`. Not thread-safe.
 ///
 /// Paths are resolved as they would be inside the container, so no link can lead out of the tree.
 /// For example, after a layer has linked `lib` to `/usr/lib`, a later entry `lib/a.so` creates
@@ -38,6 +39,8 @@ final class LayerTree {
   private static final long MAX_STEPS = 100L * MAX_ENTRIES;
 
   private static final String WHITEOUT = ".wh.";
+
+  /// The whiteout that hides everything that earlier layers put in its folder.
   private static final String OPAQUE = ".wh..wh..opq";
 
   /// The prefix of bookkeeping files from AUFS. Old images have hard links to them.

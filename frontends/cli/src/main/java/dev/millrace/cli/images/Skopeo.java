@@ -48,7 +48,7 @@ final class Skopeo {
     this.session = session;
     this.program = find(reference, session);
     if (login.isPresent()) {
-      // Other users could read a password in the arguments.
+      // Pass the password in a file, because other users could read it in the process's arguments.
       Path file = work.resolve("auth.json");
       byte[] secret = (login.get().user() + ":" + login.get().password()).getBytes(UTF_8);
       Files.writeString(
@@ -75,7 +75,7 @@ final class Skopeo {
                     + ": pulling it requires skopeo, which is not installed: install it (for example, with 'sudo apt install skopeo'), or run 'docker save' on another machine and add the archive"));
   }
 
-  /// @param platform such as `linux/amd64`
+  /// Downloads the image for one platform, such as `linux/amd64`.
   Image pull(String platform) throws IOException {
     // skopeo refuses a reference that has both a tag and a digest.
     String source = reference.digest().map(this::byDigest).orElse(reference.toString());
@@ -85,7 +85,8 @@ final class Skopeo {
     List<String> copy = new ArrayList<>(List.of("copy", "--quiet", "--remove-signatures"));
     boolean legacy = manifest.get("schemaVersion").number() == 1;
     if (legacy) {
-      // Such a manifest has no configuration, and its digest leaves out the embedded signature.
+      // A schema 1 manifest has no configuration, and its digest leaves out the embedded signature,
+      // so have skopeo convert it.
       copy.add("--format=v2s2");
     } else {
       digests.add(Blob.digestOf(raw));
@@ -203,7 +204,8 @@ final class Skopeo {
     }
   }
 
-  /// skopeo logs lines such as `time="…" level=fatal msg="TEXT"`.
+  /// Returns the text of skopeo's last log line, which has the form `time="…" level=fatal
+  /// msg="TEXT"`.
   private static String lastMessage(Path errors) throws IOException {
     try (InputStream in = Files.newInputStream(errors)) {
       String line =

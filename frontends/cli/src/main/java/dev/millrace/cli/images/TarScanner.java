@@ -32,6 +32,8 @@ final class TarScanner {
     SPECIAL
   }
 
+  /// The header of one tar entry.
+  ///
   /// @param target the target of a link
   /// @param sizeBytes zero for anything but a file
   record Entry(
@@ -147,7 +149,8 @@ final class TarScanner {
     return new String(content, ISO_8859_1);
   }
 
-  /// Each record has the form `LENGTH KEY=VALUE\n`, where the length covers the whole record.
+  /// Parses a PAX extended header into `extended`. Each record has the form `LENGTH KEY=VALUE\n`,
+  /// where the length covers the whole record.
   private static void readPax(String records, Map<String, String> extended) {
     for (int start = 0; start < records.length(); ) {
       int space = records.indexOf(' ', start);

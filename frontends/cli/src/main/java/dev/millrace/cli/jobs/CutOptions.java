@@ -9,7 +9,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
 
-/// The options of `run` that control how a shell command's input is split into pieces.
+/// The options of `run` that control how a shell command's input is split into pieces, each of
+/// which is processed by one task. They are parsed into a `Cut`.
 final class CutOptions {
   static final String KEEP_HEADER = "--keep-header";
   static final String HEADER_PREFIX = "--header-prefix";
@@ -45,7 +46,9 @@ final class CutOptions {
             KEEP_HEADER);
   }
 
-  /// Returns the setting for unsplit inputs, and rejects conflicting options.
+  /// Returns the setting for inputs that aren't split, and rejects conflicting options. The options
+  /// that merge the headers of several tasks' outputs are still allowed, except with `--each`,
+  /// which doesn't join outputs.
   ///
   /// @param option the option that makes each task read one whole file
   private static Cut whole(Arguments arguments, String option) {

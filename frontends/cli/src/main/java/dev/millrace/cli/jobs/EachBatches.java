@@ -21,9 +21,10 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Splits an `--each` request that is too large for one job into several jobs. A job publishes its
-/// outputs in a single catalog log entry, which limits their number and the total length of their
-/// names.
+/// Splits a `run --each` request, which produces one output per input, into several jobs if it is
+/// too large for one. A job publishes its outputs in a single catalog log entry, which limits their
+/// number and the total length of their names. An input's *label* is its path relative to the input
+/// folder, from which its output is named.
 final class EachBatches {
   /// The limit on the total length of a batch's input or output names: half of what a job allows
   /// for either.
@@ -62,7 +63,8 @@ final class EachBatches {
     return batches;
   }
 
-  /// Groups each main input with its companion files, where those are among the inputs.
+  /// Groups each main input with its companion files (see `--companion`), which must be in the same
+  /// job.
   private static List<List<Input>> groups(List<Input> inputs, CompanionRule companions) {
     Map<String, Input> byLabel =
         inputs.stream().collect(Collectors.toMap(Input::label, input -> input));

@@ -39,9 +39,11 @@ import java.util.stream.Collectors;
 
 /// The local output folder of `run --each`, which receives one output per input.
 ///
-/// The job writes its outputs to the bucket for uploaded inputs, under a prefix that stays the same
-/// when the command is repeated, so the node can tell which outputs are up to date. The outputs
-/// that the folder lacks are then downloaded, and outdated [WrittenFiles] are removed.
+/// The job writes its outputs to the system bucket for uploaded inputs, under a prefix that stays
+/// the same when the command is repeated, so the node can tell which outputs are up to date. The
+/// outputs that the folder lacks are then downloaded, and outdated files from earlier runs
+/// ([WrittenFiles]) are removed. Outputs whose inputs no longer exist (*orphans*) are reported, or
+/// removed with `--prune`.
 final class EachOutputs implements RunOutput {
   private final Path folder;
   private final KeyFolder target;
@@ -128,6 +130,8 @@ final class EachOutputs implements RunOutput {
     someFailed = true;
   }
 
+  /// Downloads the outputs that the local folder lacks, and removes outdated ones.
+  ///
   /// @param prefix the output prefix as the node stores it, including the account ID that a gateway
   ///   prepends
   private void download(String prefix, Session session) {

@@ -21,16 +21,17 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/// The options of `run` for shell commands.
+/// The options of `run` for shell commands (`--exec`). A few also apply to *instructions*, which
+/// are built-in programs and plug-ins.
 public final class ExecutableOptions {
   public static final String EXEC = "--exec";
 
-  /// Also applies to instructions (built-in programs and plug-ins).
+  /// This option also applies to instructions.
   static final String UNPACK = "--unpack";
 
   static final String OUTPUT_EXTENSION = "--output-extension";
 
-  /// Also applies to instructions.
+  /// This option also applies to instructions.
   static final String MAX_OUTPUT = "--max-output";
 
   static final String AS_FILE = "--as-file";

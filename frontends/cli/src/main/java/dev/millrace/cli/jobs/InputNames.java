@@ -11,8 +11,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 
-/// The full names of the inputs of `--each`: `mr://BUCKET/KEY`, or an absolute path. Not
-/// thread-safe.
+/// The full names of the inputs of `run --each`: `mr://BUCKET/KEY`, or an absolute path. Each input
+/// also has a *label*, the relative path from which its output is named. Not thread-safe.
 final class InputNames {
   private final Map<String, String> byLabel = new HashMap<>();
   private final Set<String> names = new HashSet<>();
@@ -23,7 +23,7 @@ final class InputNames {
     names.add(name);
   }
 
-  /// Records that every file in a selection is an input.
+  /// Records that all files matching a folder or pattern were selected as inputs.
   ///
   /// @param head the text that precedes the key in the files' full names
   void addSelection(String head, KeySelection selection) {
@@ -47,7 +47,8 @@ final class InputNames {
     return names.contains(name);
   }
 
-  /// Whether the name matches one of the selections but isn't among the inputs.
+  /// Whether the name matches one of the selected folders or patterns but isn't among the inputs,
+  /// which means that the file no longer exists.
   boolean lacks(String name) {
     return !has(name) && selections.stream().anyMatch(selection -> selection.test(name));
   }

@@ -37,8 +37,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Lists the copies of local files that jobs read or that were shipped with them, or deletes them
-/// before they expire. A running job and a rule keep the copies that they need.
+/// `millrace inputs` lists the copies of local files that were uploaded as job inputs or with
+/// `--ship`, or deletes them before they expire. A running job and a rule keep the copies that they
+/// need.
 public final class InputsCommand implements Command {
   @Override
   public void define(Syntax syntax) {

@@ -130,7 +130,7 @@ public final class JobCommand implements Command {
               + Printable.duration(job.endedMillis() - job.createdMillis()));
       usage(job, session);
     }
-    if (progress.piecesTotal() > 0) { // Only the balancer that ran a job knows its pieces.
+    if (progress.piecesTotal() > 0) { // Only the scheduler that ran a job knows its tasks.
       session.field(
           "done",
           ByteUnits.format(progress.inputBytesDone())

@@ -28,7 +28,7 @@ public final class JobText {
     return Printable.word(progress.job().state());
   }
 
-  /// `45%`, or `-` while the progress is unknown.
+  /// Formats a job's progress as a percentage such as `45%`, or `-` while it is unknown.
   static String done(JobProgress progress) {
     if (progress.job().state() == JobState.SUCCEEDED) {
       return "100%";
@@ -37,13 +37,13 @@ public final class JobText {
     return total <= 0 ? "-" : Math.min(99, progress.inputBytesDone() * 100 / total) + "%";
   }
 
-  /// `3 of 17 tasks`.
+  /// Formats the task count, such as `3 of 17 tasks`.
   static String pieces(JobProgress progress) {
     return progress.piecesDone() + " of " + Printable.count(progress.piecesTotal(), "task");
   }
 
-  /// Returns the note shown on a job's progress bar: any resources that aren't limited, and the
-  /// task count.
+  /// Returns the note shown on a job's progress bar: any resources, such as memory, whose limits
+  /// the sandbox can't enforce, and the task count.
   static String note(JobProgress progress) {
     return progress.notLimited().isEmpty()
         ? pieces(progress)
@@ -51,6 +51,8 @@ public final class JobText {
   }
 
   /// Returns the details for the progress line of a cluster job, most important first.
+  ///
+  /// @param spread how the job is distributed over the workers
   static List<String> facts(JobProgress progress, JobSpread spread) {
     List<String> facts = new ArrayList<>();
     spread.waiting().ifPresent(why -> facts.add("waiting: " + why));
@@ -106,7 +108,7 @@ public final class JobText {
     return remaining(progress) + range;
   }
 
-  /// The failure of a job that did not succeed.
+  /// Returns the error to throw for a job that failed or was cancelled.
   public static MillraceException failure(JobInfo job) {
     boolean cancelled = job.state() == JobState.CANCELLED;
     return new MillraceException(

@@ -15,7 +15,7 @@ import dev.millrace.model.Remaining;
 import java.time.Duration;
 import java.util.List;
 
-/// Shows the progress of a job on its own thread, until the job has ended or this is closed.
+/// Shows the progress of a job on its own thread, until the job has ended or this object is closed.
 final class JobWatch implements AutoCloseable {
   private static final Duration POLL = Duration.ofMillis(250);
 
@@ -38,8 +38,8 @@ final class JobWatch implements AutoCloseable {
     this.jobs = session.jobs();
     this.id = id;
     this.progress = progress;
-    // Not a virtual thread: after one has waited for a socket, the JVM needs 300 ms to exit,
-    // because one of its internal threads never returns from the system's wait.
+    // Use a platform thread. After a virtual thread has waited for a socket, the JVM needs 300 ms
+    // to exit, because one of its internal threads stays blocked in a system call.
     this.thread = Thread.ofPlatform().daemon().name("job-watch").start(this::watch);
   }
 

@@ -14,9 +14,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/// Finds the Delta tables on this machine that contain the files of a query. The server sees only
-/// the names that the user wrote, which don't reveal a table that is above the working folder or
-/// behind a symbolic link. Not thread-safe.
+/// Finds the Delta Lake tables on this machine that contain the files of a query. The server sees
+/// only the names that the user wrote (labels), which don't reveal a table that is above the
+/// working folder or behind a symbolic link. Not thread-safe.
 final class LocalDeltaTables {
   private final Map<Path, Optional<Path>> tablesByFolder = new HashMap<>();
 

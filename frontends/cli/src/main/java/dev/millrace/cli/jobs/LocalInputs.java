@@ -20,7 +20,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/// The files in the local folders that are inputs of a job.
+/// Collects the files in the local folders that are inputs of a job. Each folder is identified by
+/// the command-line argument that named it.
 final class LocalInputs {
   /// The maximum number of inputs per job.
   private static final int MAX_FILES = 100_000;

@@ -13,7 +13,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/// The option `--no-clobber` of `run` and `sql`.
+/// Implements the `--no-clobber` option of `run` and `sql`, which makes a job fail instead of
+/// replacing an existing output file.
 final class NoClobber {
   static final String HELP =
       "Fail instead of replacing an existing file, including one that is saved while the job runs";
@@ -21,6 +22,8 @@ final class NoClobber {
   private NoClobber() {}
 
   /// Refuses a local output that can't be protected or already exists, before anything runs.
+  ///
+  /// @param each whether `--each` was given, so that the output is a folder
   static void check(Arguments arguments, Optional<String> output, boolean each, Session session) {
     Optional<String> local =
         output.filter(word -> !word.equals("-") && !word.startsWith(ObjectName.SCHEME));

@@ -17,11 +17,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/// Separates the words after an instruction's name into the instruction's arguments, its inputs,
-/// and the options of `run`. Options are parsed as the instruction will parse them, so an option's
-/// value is never mistaken for a file, even if only the corresponding standard tool has that
-/// option. In that case, the user is told what to type instead before any file is read. An instance
-/// is used once, from one thread.
+/// Separates the words after an instruction's name (a built-in or plug-in program, such as `grep`)
+/// into the instruction's arguments, its inputs, and the options of `run`. An instance is used
+/// once, from one thread.
+///
+/// Options are parsed as the instruction will parse them, so an option's value is never mistaken
+/// for a file. This includes options that the standard Unix tool of the same name has but the
+/// instruction lacks. For those, the user is told what to type instead before any file is read.
 final class ProgramArguments {
   private final InstructionInfo program;
   private final KnownOptions known;
@@ -71,7 +73,8 @@ final class ProgramArguments {
     return option.value() instanceof Value.Choice choice ? choice.words() : List.of();
   }
 
-  /// Whether an option contains the pattern of `grep`, so that the first word is not the pattern.
+  /// Whether the pattern of `grep` is given by an option such as `-e`, in which case the first
+  /// positional word is an input and not the pattern.
   private boolean givesPattern(List<String> words) {
     for (int i = 0; i < words.size() && !words.get(i).equals("--"); i++) {
       String word = words.get(i);
@@ -168,7 +171,7 @@ final class ProgramArguments {
     }
   }
 
-  /// Reads an option of `run` with a value.
+  /// Reads one of `run`'s own options that takes a value.
   private void addOwn(String option, String word) {
     List<String> given = values.computeIfAbsent(option, _ -> new ArrayList<>());
     if (!given.isEmpty() && RunArguments.ONCE.contains(option)) {

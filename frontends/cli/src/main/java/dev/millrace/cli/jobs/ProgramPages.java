@@ -20,7 +20,8 @@ import java.util.function.Predicate;
 public final class ProgramPages {
   private ProgramPages() {}
 
-  /// The built-in programs, and those of this home's plug-ins. It does not wait for a cluster.
+  /// Returns the pages of the built-in programs and of this machine's plug-ins. It does not wait
+  /// for a cluster.
   public static List<ProgramPage> ofThisMachine(Session session) {
     return all(session, hasPlugins(session));
   }
@@ -43,7 +44,7 @@ public final class ProgramPages {
     return programs.stream().map(ProgramPages::page).toList();
   }
 
-  /// A built-in program, or one of a plug-in.
+  /// Returns the page of a built-in or plug-in program with this name, if there is one.
   public static Optional<ProgramPage> find(String name, Session session) {
     return builtIn(name, session)
         .or(() ->
@@ -85,7 +86,7 @@ public final class ProgramPages {
     return ofHome(session, session.access()::hasPlugins);
   }
 
-  /// Tests a predicate on the home, or returns false if no home can be determined.
+  /// Tests a predicate on the data directory (home), or returns false if none can be determined.
   private static boolean ofHome(Session session, Predicate<Path> question) {
     try {
       return question.test(session.home());

@@ -22,7 +22,9 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// Uploads the local files that a query names, as `run` does for its inputs.
+/// Uploads the local files that a SQL query refers to, as `run` does for its inputs. Each file gets
+/// a *label*, which is its path as written in the query, so that the server can match the uploaded
+/// copies to the query.
 final class QueryUploads {
   /// Local files that have been checked to exist, but not uploaded yet.
   ///
@@ -86,7 +88,8 @@ final class QueryUploads {
     return result;
   }
 
-  /// Returns a path to the name's folder that leads through its table, unless the name has one.
+  /// Returns a path to the name's folder that leads through the root of its Delta table. Returns
+  /// empty if the name isn't in a table, or is already written that way.
   private Optional<String> folderInTable(StoredName name) {
     Path folder = LocalInputs.real(session.path(expand(name.folder())));
     Path table = deltaTables.enclosingTable(folder).orElse(null);
@@ -116,11 +119,12 @@ final class QueryUploads {
         .findFirst();
   }
 
-  /// Returns the stored copies by their labels.
+  /// Uploads the files, and returns the stored copies by their labels.
   Map<String, ObjectRef> upload() {
     Map<String, Path> found = new TreeMap<>();
     checked.forEach(files -> found.putAll(files.files()));
-    // Without its log, a part of a Delta table would include deleted rows.
+    // Also upload the logs of the Delta tables that the files belong to. Without its log, a part of
+    // a table would include deleted rows.
     List<Checked> logs =
         found.keySet().stream()
             .filter(label -> label.endsWith(".parquet"))
@@ -177,7 +181,7 @@ final class QueryUploads {
     return files;
   }
 
-  /// The shell does not expand a tilde inside a query.
+  /// Expands a leading `~/`, which the shell doesn't do inside a query.
   private String expand(String written) {
     if (written.startsWith("~/")) {
       return session.variable("HOME").orElse("~") + written.substring(1);

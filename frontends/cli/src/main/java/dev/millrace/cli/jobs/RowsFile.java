@@ -34,9 +34,11 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/// The table of `--rows`. Its first row has the names of the variables.
+/// The CSV table of `run --rows`, which runs a command once per row. The first row has the names of
+/// the environment variables that receive each row's cells.
 ///
 /// @param rows the cells of each row, by the names of their columns
+/// @param stored the table's file, if it is in the store
 record RowsFile(
     List<Map<String, String>> rows, Optional<ObjectRef> stored, long sizeBytes, String md5) {
   private static final int MAX_BYTES = (int) (16 * ByteUnits.MIB);
@@ -45,8 +47,8 @@ record RowsFile(
   /// is the table's separator.
   private static final Pattern SEPARATOR = Pattern.compile("[,;\t|]");
 
-  /// Tells the store which table a job's rows came from. Nodes of release 0.4 lack this route,
-  /// which is tolerated.
+  /// Tells the store which table a job's rows came from, so that erasing the table can find the
+  /// job's results. Nodes of release 0.4 lack this operation, which is tolerated.
   void note(JobId job, Session session) {
     Failures.tolerating(
         ErrorCode.INVALID_ARGUMENT,

@@ -27,7 +27,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/// Reads the definition of a rule from the arguments of `rules add` or `rules edit`.
+/// Reads the definition of a rule (an automation that runs a program on the files in a folder) from
+/// the arguments of `rules add` or `rules edit`.
 final class RuleArguments {
   /// The index of the program among the arguments, after `add NAME INPUT`.
   private static final int PROGRAM = 3;

@@ -30,7 +30,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Lists and changes rules. Without a running node, the command does the work of the rules itself.
+/// Implements `millrace rules`, which lists and changes rules: automations that run a program on
+/// the files in a folder. Rules normally run in a node. If none is running, this command processes
+/// the pending files itself.
 public final class RulesCommand implements Command {
   private static final Duration POLL = Duration.ofMillis(200);
 
@@ -180,7 +182,8 @@ public final class RulesCommand implements Command {
   /// Waits until no rule has work in progress. The rules aren't read atomically, and one rule can
   /// create work for another, so two consecutive polls must agree.
   ///
-  /// @param quietTimes whether to also wait for pending quiet times to end
+  /// @param quietTimes whether to also wait for files that must first stay unchanged for the rule's
+  ///   `--quiet-time`
   private static List<RuleStatus> awaitIdle(
       Optional<String> name, Session session, boolean quietTimes) {
     List<RuleStatus> before = List.of();

@@ -56,7 +56,7 @@ record RunArguments(
     return values.getOrDefault(OUTPUT, List.of()).stream().findFirst();
   }
 
-  /// The long name of `word`, if it is an option of `run` with a value.
+  /// Returns the long name of `word` if it is one of `run`'s own options that takes a value.
   static Optional<String> own(String word) {
     String name = word.contains("=") ? word.substring(0, word.indexOf('=')) : word;
     if (ONCE.contains(name) || OFTEN.contains(name)) {

@@ -207,7 +207,9 @@ public final class RunCommand implements Command {
   /// The parsed arguments of `run`, apart from the program itself.
   ///
   /// @param files whether the program's result is a set of files
-  /// @param choices program arguments of which the first input could be a misspelling
+  /// @param choices the values to suggest if the first input isn't a file, because it may be a
+  ///   misspelt argument of the program
+  /// @param archives whether the program is `archive`, for which empty folders are inputs too
   private record RunRequest(
       Arguments options,
       List<String> inputs,

@@ -54,9 +54,10 @@ import java.util.function.LongConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Builds a job's inputs from the arguments. It looks up stored files, passes prefixes on to the
-/// node, and uploads local files. An uploaded file's key is derived from its path, size and times,
-/// so an unchanged file isn't sent again.
+/// Turns the input arguments of a command such as `millrace run` into a job's inputs. It looks up
+/// stored files, passes prefixes on to the node to expand, and uploads local files. Each input is a
+/// reference to a stored file, with a label, which is the input's name within the job. An uploaded
+/// file's key is derived from its path, size and times, so an unchanged file isn't sent again.
 public final class RunInputs {
   /// A file that changed this recently could change again without getting a new timestamp, so it is
   /// always uploaded.
@@ -83,7 +84,9 @@ public final class RunInputs {
   private boolean archives;
 
   /// @param filter selects among the objects under prefixes, and those that match wildcards
-  /// @param each whether labels are the relative paths that outputs get
+  /// @param each whether to label inputs with relative paths, such as `a.txt` for `logs/a.txt`,
+  ///   because their outputs are named after the labels. Otherwise the label is the argument as
+  ///   typed
   public RunInputs(Session session, KeyFilter filter, boolean each) {
     this.each = each;
     this.local = new LocalInputs(session, filter);
@@ -106,8 +109,11 @@ public final class RunInputs {
 
   /// Checks the local inputs before anything is uploaded, so that a mistyped name fails quickly.
   ///
-  /// @param choices program arguments of which the first word could be a misspelling
-  /// @param emptyFolders whether empty local folders are inputs
+  /// @param words the input arguments
+  /// @param choices the program's own argument values, which are suggested if the first input isn't
+  ///   a file
+  /// @param emptyFolders whether the job builds an archive, in which case empty local folders are
+  ///   inputs too
   void check(List<String> words, List<String> choices, boolean emptyFolders) {
     checked.addAll(words);
     archives = emptyFolders;
@@ -146,7 +152,8 @@ public final class RunInputs {
     local.refuseAsOutput(output);
   }
 
-  /// The names of all inputs that were checked. This lists the prefixes.
+  /// Returns the names of all checked inputs. Stored prefixes are expanded by listing their
+  /// objects.
   InputNames names() {
     InputNames all = new InputNames();
     rows.forEach(label -> all.add(label, label));
@@ -266,7 +273,8 @@ public final class RunInputs {
     }
   }
 
-  /// Adds one input, or a prefix, from which the node makes many inputs.
+  /// Adds the inputs for one argument: a stored file, a prefix that the node expands, a local file
+  /// or folder, or `-` for standard input. Local data is uploaded first.
   void add(String word) {
     if (word.startsWith(ObjectName.SCHEME)) {
       ObjectName name = ObjectName.parse(word);
@@ -319,7 +327,7 @@ public final class RunInputs {
     }
   }
 
-  // The node finds the objects, so the request stays small for any number of them.
+  // The node expands the prefix, so the request stays small however many objects match.
   private PrefixInput prefix(SelectedObjects selected) {
     KeySelection selection = selected.selection();
     return new PrefixInput(

@@ -18,8 +18,9 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// Submits the job of `run`, and follows it to its end. With `--each`, a request that is too large
-/// becomes several jobs. Not thread-safe.
+/// Submits the job for a command such as `millrace run` or `millrace sql`, waits for it, and
+/// delivers its result. With `--each` (one output per input), a request that is too large is
+/// divided into several jobs, called batches. Not thread-safe.
 final class RunSubmission {
   private final Session session;
   private final Jobs jobs;

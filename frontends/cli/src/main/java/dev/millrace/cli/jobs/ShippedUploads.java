@@ -36,8 +36,9 @@ import java.util.zip.Deflater;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 
-/// Stores files that are shipped with a command, and folders as ZIP archives. Their keys are their
-/// digests, so a file that is stored already is not sent again.
+/// Uploads the scripts and tools that `--ship` sends to the workers along with a job. A folder is
+/// uploaded as a ZIP archive. The key of each upload is its SHA-256 digest, so a file that is
+/// already stored isn't sent again.
 final class ShippedUploads {
   private static final int BUFFER_BYTES = 1 << 16;
   private static final LocalDateTime NO_TIME = LocalDateTime.of(2000, 1, 1, 0, 0);
@@ -71,8 +72,8 @@ final class ShippedUploads {
     }
   }
 
-  /// Packs a folder. Equal files give an equal archive, so that a repeated job has the same
-  /// identity.
+  /// Writes a folder as a ZIP archive. The same files always produce the same bytes, so that a
+  /// repeated job is recognised as the same job.
   private void pack(String word, OutputStream archive) throws IOException {
     LocalInputs folder = new LocalInputs(session, KeyFilter.ALL);
     folder.addFolder(word, false);

@@ -194,6 +194,7 @@ public final class SqlCommand implements Command {
     }
   }
 
+  /// Returns a column's heading for `Table`, in which a leading `>` means right-aligned.
   private static String heading(Column column) {
     return (column.numeric() || column.name().startsWith(">") ? ">" : "")
         + Printable.of(column.name());

@@ -35,8 +35,10 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// Reruns the job that produced a result, over the same input versions, and compares the two
-/// results. If the result consists of several files, only the named file is compared.
+/// `millrace verify`: reruns the job that produced a stored result, over the same input versions,
+/// and compares the two results by SHA-256. If the result consists of several files, only the named
+/// file is compared. The rerun writes to a temporary key, which is deleted afterwards. An
+/// `JobResultFile` is the stored result together with the job that produced it.
 public final class VerifyCommand implements Command {
   private static final Duration POLL = Duration.ofMillis(500);
 
@@ -104,8 +106,9 @@ public final class VerifyCommand implements Command {
             + (replace ? "; replaced " + Printable.count(replaced, "file") : ""));
   }
 
-  /// Copies the new result over the named object, or over all of the job's files that are still in
-  /// place. A file that something else has replaced is left alone.
+  /// Copies the new result over the named object or, if the result consists of several files, over
+  /// each file of the original job. A file that has since been deleted or overwritten by something
+  /// else is left alone.
   ///
   /// @return the number of files replaced
   private static int replace(JobResultFile resultFile, JobInfo job, JobInfo again, Files files) {

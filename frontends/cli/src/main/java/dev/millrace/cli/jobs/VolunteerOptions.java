@@ -5,7 +5,8 @@ import dev.millrace.cli.command.Syntax;
 import dev.millrace.model.VolunteerUse;
 import java.util.List;
 
-/// The options by which `run` and `analyse` use volunteers.
+/// Defines and parses the options with which `run` and `analyse` send tasks to volunteers, which
+/// are PCs that contribute spare CPU time without joining the cluster.
 public final class VolunteerOptions {
   static final String VOLUNTEERS = "--volunteers";
   static final String VERIFY = "--verify";

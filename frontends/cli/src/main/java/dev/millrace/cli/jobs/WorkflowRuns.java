@@ -23,7 +23,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// Shows the steps of workflow runs in `millrace jobs`.
+/// Shows workflow runs in `millrace jobs`. A run is one execution of a workflow. Each of its steps
+/// is a separate job that carries the run's name.
 final class WorkflowRuns {
   private WorkflowRuns() {}
 

@@ -27,9 +27,10 @@ import java.util.Properties;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 
-/// The manifest of the files that `--each` has written into one local folder. Only these files are
-/// ever removed from the folder. The manifest is stored in the home, because a file in the folder
-/// would become an input of the next step. Not thread-safe.
+/// The manifest of the files that `millrace run --each` has written into one local output folder.
+/// When outdated outputs are removed, only files in the manifest are ever deleted. The manifest is
+/// stored in Millrace's data directory (the home), because a file in the output folder would become
+/// an input of the next command that reads that folder. Not thread-safe.
 final class WrittenFiles {
   private static final String LISTS = "outputs";
   private static final String SEPARATOR = "\0";
@@ -48,7 +49,7 @@ final class WrittenFiles {
   private final Session session;
   private final Map<String, Written> files = new TreeMap<>();
 
-  /// @param folder a real path
+  /// @param folder the output folder, with symbolic links resolved
   WrittenFiles(Path folder, Session session) {
     this.folder = folder;
     this.session = session;
@@ -136,7 +137,7 @@ final class WrittenFiles {
         Files.delete(path);
       }
     } catch (DirectoryNotEmptyException _) {
-      // It holds other files.
+      // This folder holds other files, so it and its parents stay.
     } catch (IOException e) {
       throw LocalErrors.writing(place, e);
     }

@@ -41,14 +41,15 @@ public final class AtomicFile implements AutoCloseable {
   }
 
   /// Starts writing a file. Fails with ACCESS_DENIED, READ_ONLY or DISK_FULL; with NO_SUCH_FILE if
-  /// its folder is missing; and with INVALID_ARGUMENT if the path is a folder or is inside a
-  /// Millrace home or disk.
+  /// its folder is missing; and with INVALID_ARGUMENT if the path is a folder or is inside one of
+  /// Millrace's own data directories.
   public static AtomicFile create(Path wanted) {
     return create(wanted, FileAttributes.NONE);
   }
 
-  /// Starts writing a file that gets the stored time, mode and holes. If the path is a symbolic
-  /// link, the link's target is written. Fails as `create(Path)` does.
+  /// Starts writing a file, and restores the modification time, permissions and sparseness given in
+  /// `attributes`. If the path is a symbolic link, the link's target is written. Fails as
+  /// `create(Path)` does.
   public static AtomicFile create(Path wanted, FileAttributes attributes) {
     Optional<String> problem =
         Platform.of(wanted).nameProblem(String.valueOf(wanted.normalize().getFileName()));
@@ -98,7 +99,8 @@ public final class AtomicFile implements AutoCloseable {
     }
   }
 
-  // Whether the path is neither file nor folder, also through links such as /dev/stdout.
+  // Whether the path is a special file, such as a pipe or device. Links such as /dev/stdout are
+  // followed.
   private static boolean isSpecial(Path wanted) throws IOException {
     if (!Files.exists(wanted)) {
       return false;

@@ -5,8 +5,9 @@ import dev.millrace.base.MillraceException;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/// Rejects local paths inside a Millrace home or disk. Open file descriptors are exempt, because a
-/// shell redirection is the user's own choice.
+/// Stops the command line from reading or writing Millrace's own data as if it were user files. It
+/// rejects local paths inside a node's data directory (home) or storage disk. Open file descriptors
+/// are exempt, because a shell redirection is the user's own choice.
 public final class DataFolderGuard {
   private DataFolderGuard() {}
 

@@ -18,8 +18,8 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 
-/// Sets modes and times of local files. It sets only permission bits, so that no one gets a file
-/// that runs as another user. See decision 19.
+/// Sets the modes (Unix permissions) and times of local files. It never sets the setuid or setgid
+/// bits, so that no one gets a file that runs as another user. See decision 19.
 final class FileModes {
   private static final PosixFilePermission[] FROM_LEFT = PosixFilePermission.values();
 
@@ -39,7 +39,8 @@ final class FileModes {
       Files.setPosixFilePermissions(to, Files.getPosixFilePermissions(from));
       return;
     }
-    // Setting an equal list would turn inherited entries into explicit ones.
+    // Set the ACL only if it differs, because setting it turns inherited entries into explicit
+    // ones.
     List<AclEntry> wanted = Files.getFileAttributeView(from, AclFileAttributeView.class).getAcl();
     AclFileAttributeView view = Files.getFileAttributeView(to, AclFileAttributeView.class);
     if (!wanted.isEmpty() && !wanted.equals(view.getAcl())) {

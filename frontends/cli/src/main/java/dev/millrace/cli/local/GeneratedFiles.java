@@ -29,7 +29,7 @@ final class GeneratedFiles {
           ? Optional.of(length)
           : Optional.empty();
     } catch (IOException e) {
-      return Optional.empty(); // The read that follows reports it.
+      return Optional.empty(); // The caller reads the file next, and will report the error.
     }
   }
 }

@@ -14,8 +14,8 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /// A local folder into which objects are downloaded, using their keys as paths. A key is rejected
-/// if its path would leave the folder or enter a Millrace home or disk, or if it can't be
-/// represented as a distinct file. Keys must arrive in listing order. Not thread-safe.
+/// if its path would leave the folder or enter one of Millrace's own data directories, or if it
+/// can't be represented as a distinct file. Keys must arrive in listing order. Not thread-safe.
 public final class KeyFolder {
   private final Path root;
   private final Path realRoot;
@@ -25,8 +25,8 @@ public final class KeyFolder {
   private final Deque<String> begunWith = new ArrayDeque<>();
   private final NameCollisions collisions = new NameCollisions();
 
-  /// The folder part of the last key. It isn't a path, because equal paths can differ in letter
-  /// case.
+  /// The folder part of the previous key. It is kept as a string, because two `Path`s can be equal
+  /// although they differ in letter case.
   private String lastPrefix = "";
 
   /// Creates the folder when it is missing.
@@ -46,11 +46,11 @@ public final class KeyFolder {
     }
   }
 
-  /// The path of the file for a key. Creates the folders above it.
+  /// Returns the local path for a key, and creates its parent folders.
   ///
   /// @param key the path below the root
-  /// @throws MillraceException INVALID_KEY when it can't be a path below the root, or when an
-  ///   earlier key or a local file is in the place of a folder
+  /// @throws MillraceException INVALID_KEY if the key can't be a path below the root, or if an
+  ///   earlier key or a local file occupies a name that must be a folder
   public Path place(String key) {
     String[] names = key.split("/", -1);
     for (String name : names) {
@@ -92,7 +92,7 @@ public final class KeyFolder {
         && Stream.of(key.split("/", -1)).noneMatch(Set.of("", ".", "..")::contains);
   }
 
-  /// Forgets which folders were checked, because links were created in the meantime.
+  /// Clears the cached check of the current folder. Call this after creating symbolic links.
   public void lookAgain() {
     lastPrefix = "";
   }

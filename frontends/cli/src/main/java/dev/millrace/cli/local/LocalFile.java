@@ -46,8 +46,9 @@ public record LocalFile(
     SPECIAL
   }
 
-  /// Reads the state of `path`. Fails with NO_SUCH_FILE or ACCESS_DENIED; and with INVALID_ARGUMENT
-  /// for a folder, and for a file in a home or disk of Millrace.
+  /// Reads the metadata of `path`. Fails with NO_SUCH_FILE or ACCESS_DENIED. Fails with
+  /// INVALID_ARGUMENT for a folder, and for a file inside one of Millrace's own data directories or
+  /// disks.
   public static LocalFile at(Path path) {
     DataFolderGuard.require(path);
     BasicFileAttributes attributes;
@@ -91,7 +92,8 @@ public record LocalFile(
             : Optional.empty());
   }
 
-  /// The attributes that are stored with its bytes. Its holes are found when it is read.
+  /// Returns the attributes that are stored with the file's content. The sparse flag is always
+  /// false here, because holes are detected only when the file is read.
   public FileAttributes attributes() {
     return switch (kind) {
       case REGULAR ->
@@ -145,7 +147,8 @@ public record LocalFile(
     return kind != Kind.SPECIAL && sizeBytes > 0 ? Optional.of(sizeBytes) : Optional.empty();
   }
 
-  /// Sets the stored time and mode. Fails with ACCESS_DENIED or NO_SUCH_FILE.
+  /// Gives the local file the modification time and mode in `attributes`. Fails with ACCESS_DENIED
+  /// or NO_SUCH_FILE.
   public void applyAttributes(FileAttributes attributes) {
     try {
       if (kind == Kind.LINK) {

@@ -38,8 +38,8 @@ public final class LocalTree extends LookaheadIterator<LocalTree.Found> {
     /// An entry that is not a file and has no bytes to store.
     record Skipped(Path path, String why) implements Found {}
 
-    /// A home or disk of Millrace, a link into one, or a junction. Nothing is copied or removed in
-    /// its place.
+    /// An entry that belongs to Millrace itself (a data directory or disk, or a link into one), or
+    /// a Windows junction. Nothing is copied or removed in its place.
     ///
     /// @param key its path below the root; that of a folder ends with `/`
     record Reserved(String key, Path path, String why) implements Found {}
@@ -164,6 +164,8 @@ public final class LocalTree extends LookaheadIterator<LocalTree.Found> {
     }
   }
 
+  /// Lists a folder and makes it the current level of the traversal.
+  ///
   /// @return an entry for the folder itself, if there is something to report about it
   private @Nullable Found enter(Folder folder) throws IOException {
     ExternalSort<Name> sort = new ExternalSort<>(ORDER, NAMES);

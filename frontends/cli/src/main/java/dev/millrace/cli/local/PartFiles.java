@@ -52,13 +52,15 @@ public final class PartFiles {
     return folder == null ? target.toAbsolutePath() : folder;
   }
 
+  /// Creates and locks a new temporary file in a folder.
+  ///
   /// @param ownerOnly whether only its owner may read it
   static Part make(Path folder, boolean ownerOnly) throws IOException {
     while (true) {
       Path path = folder.resolve(name());
       FileChannel channel =
           ownerOnly ? Platform.of(path).createPrivateFile(path) : FileChannel.open(path, NEW);
-      // Another process may have deleted the file between the two steps.
+      // Another process's cleanup may have deleted the file between its creation and the lock.
       if (lock(channel) && Files.exists(path)) {
         return new Part(path, channel);
       }
@@ -70,8 +72,8 @@ public final class PartFiles {
     return OWN + HexFormat.of().toHexDigits(NUMBERS.getAndIncrement()) + ".part";
   }
 
-  // Tries to lock a file. A file system without locks counts as success, because nothing is deleted
-  // there.
+  // Tries to lock a file. A file system without locks counts as success, because the cleanup
+  // deletes nothing there.
   private static boolean lock(FileChannel channel) {
     try {
       @Nullable FileLock lock = channel.tryLock();

@@ -52,7 +52,7 @@ public final class PathNames {
     return shown(path).replace(path.getFileSystem().getSeparator(), "/");
   }
 
-  // A path from a URI keeps the exact bytes.
+  // Builds a path from raw bytes by way of a URI, which keeps the exact bytes.
   private static Path raw(Path folder, String text) {
     StringBuilder uri = new StringBuilder("file://");
     if (!text.startsWith("/")) {

@@ -66,7 +66,7 @@ public final class ResumableFile implements AutoCloseable {
         if (Files.exists(target)) {
           FileModes.copy(target, part);
         }
-        // The last byte is fetched again, so that there is always something to ask for.
+        // Always fetch the last byte again, so that the range request is never empty.
         long kept = Math.min(channel.size(), Math.max(0, sizeBytes - 1));
         channel.truncate(kept).position(kept);
         return new ResumableFile(target, part, etag, channel, kept);
@@ -128,7 +128,7 @@ public final class ResumableFile implements AutoCloseable {
         Files.deleteIfExists(part);
       }
     } catch (IOException _) {
-      // The failure of the download is the one to report.
+      // Ignore this failure, because the download's own failure is the one to report.
     }
   }
 }

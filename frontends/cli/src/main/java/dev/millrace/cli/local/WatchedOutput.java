@@ -24,7 +24,8 @@ public final class WatchedOutput extends FileSink {
     this(name, sink, Optional.empty(), stop, progress);
   }
 
-  /// Writes to a file. A node may also write to this file itself.
+  /// Creates a stream that writes to a file. A node on the same machine may instead write to the
+  /// file directly, and report that through `writtenElsewhere`.
   public WatchedOutput(Path name, AtomicFile file, StopSignal stop, LongConsumer progress) {
     this(PathNames.shown(name), file.stream(), Optional.of(file), stop, progress);
   }

@@ -69,7 +69,7 @@ public final class DoctorCommand implements Command {
     session.field("policy", policy.text());
   }
 
-  /// What the store's policy says about a level.
+  /// What the store's sandbox policy says about this machine's sandbox level.
   ///
   /// @param refuses whether even an administrator's commands are refused
   private record Verdict(boolean refuses, String text) {}

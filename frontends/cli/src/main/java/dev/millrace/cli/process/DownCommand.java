@@ -11,7 +11,8 @@ import dev.millrace.cli.show.Printable;
 import java.util.List;
 import java.util.Map;
 
-/// Stops what runs on a home: its node, its monitor, or `millrace local`.
+/// Implements `millrace down`, which stops the Millrace processes that run on a data directory
+/// (home): its node, its monitor (supervisor), or `millrace local`.
 public final class DownCommand implements Command {
   @Override
   public void run(Arguments arguments, Session session) {

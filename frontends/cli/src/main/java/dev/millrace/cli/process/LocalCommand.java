@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// Runs a cluster on this machine.
+/// Implements `millrace local`, which runs a whole cluster on this machine.
 public final class LocalCommand implements Command {
   private static final int MAX_NODES = 32;
   private static final int USUAL_MASTERS = 3;

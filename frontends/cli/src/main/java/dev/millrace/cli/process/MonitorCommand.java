@@ -9,7 +9,8 @@ import dev.millrace.model.cluster.ProcessTable;
 import java.nio.file.Path;
 import java.util.List;
 
-/// Keeps the nodes of this machine running.
+/// Implements `millrace monitor`, a supervisor that starts this machine's nodes and restarts them
+/// if they exit.
 public final class MonitorCommand implements Command {
   @Override
   public void define(Syntax syntax) {

@@ -50,7 +50,7 @@ public final class SandboxCommand implements Command {
             return accepted.get();
           });
       if (!changes) {
-        // The home of a worker may have no access to the policy.
+        // Stop here, because a worker's data directory may have no access to the store's policy.
         session.printResult(
             new Accepted(level), "accepted the sandbox level '" + level.label() + "' on this node");
         return;

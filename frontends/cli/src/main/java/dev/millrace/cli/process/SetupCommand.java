@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 /// systemd, so that the user sees the error if creating or joining a cluster fails. Every step is
 /// safe to repeat.
 public final class SetupCommand implements Command {
-  /// A variable that names a folder in place of `/`, for tests.
+  /// The environment variable that names a folder to use in place of `/`, for tests.
   private static final String ROOT = "MILLRACE_SETUP_ROOT";
 
   private static final String ALL_ROLES = "master,storage,gateway,balancer,worker";
@@ -42,6 +42,8 @@ public final class SetupCommand implements Command {
   /// first start took.
   private static final Duration MIN_TIMEOUT = Duration.ofMinutes(2);
 
+  /// The service gets this many times the duration of the first start, in addition to
+  /// `MIN_TIMEOUT`.
   private static final int SLOWDOWN = 3;
 
   @Override

@@ -19,8 +19,9 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Shows the processes running on a home, and the state of its cluster. The command fails if no
-/// node responds, and never opens the home itself.
+/// `millrace status` shows the processes that are running on a data directory (a *home*), and asks
+/// the node for the state of its cluster. The command fails if no node responds. It never opens the
+/// store itself.
 public final class StatusCommand implements Command {
   @Override
   public void run(Arguments arguments, Session session) {
@@ -77,7 +78,8 @@ public final class StatusCommand implements Command {
                 : "not logged in");
   }
 
-  /// Whether the home has no node of its own, and only points to gateways or a server.
+  /// Whether the data directory has no node of its own, and only holds a login or the addresses of
+  /// gateways.
   private static boolean isClient(Path home) {
     return Files.exists(home.resolve(Login.FILE))
         || (Files.exists(home.resolve("gateways")) && !Files.exists(home.resolve("home")));

@@ -15,7 +15,7 @@ public final class VersionCommand implements Command {
     Map<String, Object> fields = new LinkedHashMap<>();
     fields.put("version", version);
     fields.put("java", Runtime.version().toString());
-    // The launcher sets it when it knows the commit of the build.
+    // The launcher script sets this property if it knows the build's commit.
     String commit = System.getProperty("millrace.commit");
     fields.put("commit", commit);
     String origin = commit == null ? "" : ", commit " + commit;

@@ -52,7 +52,7 @@ public final class AppArmorProfile {
       try {
         tools.require("apparmor_parser", "-r", file.toString());
       } catch (MillraceException e) {
-        Files.delete(file); // Or a retry would assume that it works.
+        Files.delete(file); // Otherwise a retry would assume that it works.
         throw e;
       }
     } catch (IOException e) {

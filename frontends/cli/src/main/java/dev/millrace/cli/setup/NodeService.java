@@ -16,7 +16,8 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /// Manages this machine's node as a systemd service. The service consists of the unit
-/// `millrace-node` and a drop-in file that sets its user, home and launcher.
+/// `millrace-node` and a drop-in file that sets its user, its data directory (the *home*) and the
+/// launcher script.
 public final class NodeService {
   public static final String UNIT = "millrace-node";
   private static final String UNIT_FILE = UNIT + ".service";
@@ -146,7 +147,8 @@ public final class NodeService {
     tools.require("install", "-d", "-o", user, caches().resolve("millrace").toString());
   }
 
-  /// Runs a command of Millrace on the home, as the service would.
+  /// Runs a `millrace` command as the service's user, with the service's data directory and
+  /// environment.
   public SystemTools.Result millrace(List<String> words) {
     List<String> command = new ArrayList<>(List.of("runuser", "-u", user, "--", "env"));
     command.addAll(

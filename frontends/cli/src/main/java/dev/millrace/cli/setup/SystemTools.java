@@ -15,7 +15,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// Runs the programs of this machine that `setup` needs. Their messages go to the terminal.
+/// Runs the system programs that `millrace setup` needs, such as `systemctl` and `useradd`. Their
+/// error output goes to the terminal.
 public final class SystemTools {
   private static final String USUAL_PATH = "/usr/sbin:/usr/bin:/sbin:/bin";
 
@@ -34,7 +35,8 @@ public final class SystemTools {
   /// @param output its standard output, with surrounding whitespace removed
   public record Result(int status, String output) {}
 
-  /// Runs a program, and returns what it printed. Fails with IO_ERROR when it fails.
+  /// Runs a program, and returns its standard output. Fails with IO_ERROR unless it exits with
+  /// status 0.
   public String require(String... command) {
     Result result = run(List.of(command));
     if (result.status() != 0) {

@@ -20,7 +20,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// The state of a cluster as JSON objects. As in [JsonViews], fields can be added but not renamed.
+/// Converts the state of a cluster to the JSON that `--json` prints. As in [JsonViews], fields can
+/// be added but not renamed.
 public final class ClusterJsonViews {
   private ClusterJsonViews() {}
 

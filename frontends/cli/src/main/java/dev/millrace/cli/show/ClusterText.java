@@ -21,7 +21,8 @@ public final class ClusterText {
 
   private ClusterText() {}
 
-  /// One row for each node and for each foreign worker. A star marks the leading master.
+  /// Returns a table with one row for each node, and for each foreign worker (an external program
+  /// connected through a gateway). A star marks the leading master.
   public static Table nodes(ClusterStatus status) {
     Table table =
         new Table(
@@ -81,7 +82,7 @@ public final class ClusterText {
         : String.format(Locale.ROOT, "%.1f s", age.toMillis() / 1000.0);
   }
 
-  /// One row for each voter, and for each master without a vote.
+  /// Returns a table with one row for each master, including those that can't vote yet.
   public static Table masters(ClusterStatus status) {
     Table table = new Table("NODE", "STATE", "MACHINE", "ADDRESS", ">INCARNATION", ">LAG");
     for (Member member : status.members()) {
@@ -107,7 +108,8 @@ public final class ClusterText {
     return voter.leads() ? "leader" : voter.answers() ? "follower" : "silent";
   }
 
-  /// The ledger in one line.
+  /// Formats, on one line, the counts of file versions that are lost, at risk or below their target
+  /// number of copies.
   public static String redundancy(Redundancy ledger) {
     return String.format(
         Locale.ROOT,

@@ -210,7 +210,7 @@ public final class JsonViews {
     return fields;
   }
 
-  /// A moment in UTC, ISO 8601.
+  /// Formats a time in UTC as ISO 8601.
   public static String time(long millis) {
     return Instant.ofEpochMilli(millis).toString();
   }

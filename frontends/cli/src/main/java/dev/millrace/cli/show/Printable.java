@@ -58,7 +58,7 @@ public final class Printable {
     static final DateTimeFormatter FORMAT = DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss");
   }
 
-  /// `1.2 s`, `3 min 20 s`, `2 h 5 min`.
+  /// Formats a duration, such as `1.2 s`, `3 min 20 s` or `2 h 5 min`.
   public static String duration(long millis) {
     long seconds = millis / MILLIS_PER_SECOND;
     if (seconds < 60) {
@@ -70,7 +70,7 @@ public final class Printable {
     return seconds / 3600 + " h " + seconds % 3600 / 60 + " min";
   }
 
-  /// `1 file`, `2 files`.
+  /// Formats a count with its noun, such as `1 file` or `2 files`.
   public static String count(long count, String noun) {
     return count + " " + noun + (count == 1 ? "" : "s");
   }

@@ -72,7 +72,7 @@ public final class Progress implements AutoCloseable {
     remainingMillis = millis;
   }
 
-  /// Sets details to show after the percentage, in place of the bar, its figures and the note.
+  /// Sets details to show after the percentage, in place of the bar, the byte counts and the note.
   /// Details at the end of the list are dropped if the line is too short.
   public void facts(List<String> inOrder) {
     facts = inOrder.stream().map(Printable::of).toList();

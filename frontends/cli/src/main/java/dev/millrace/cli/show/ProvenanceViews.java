@@ -28,7 +28,8 @@ public final class ProvenanceViews {
     };
   }
 
-  /// The program, its digest, the job and its nodes. The keys are the labels of the lines.
+  /// Returns the labelled lines that describe a result's program, its digest, its job and the nodes
+  /// that ran it.
   public static Map<String, String> lines(Explanation from) {
     Map<String, String> lines = new LinkedHashMap<>();
     JobInfo computed = from.computed();

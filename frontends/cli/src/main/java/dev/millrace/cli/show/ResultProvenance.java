@@ -15,8 +15,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// Finds the provenance of one stored result. An output of `--each` is explained with only its own
-/// inputs, rather than all of the job's.
+/// Finds the job and the inputs that produced one stored result. A job run with `--each` writes one
+/// output per input, so such an output is explained with only its own inputs, rather than all of
+/// the job's.
 public final class ResultProvenance {
   private ResultProvenance() {}
 
@@ -39,8 +40,8 @@ public final class ResultProvenance {
         : from;
   }
 
-  /// Finds an output's input by its path, because outputs from release 0.2 have no
-  /// `OutputSourceMetadata`.
+  /// Finds an output's input by its path. This is needed for outputs from release 0.2, which lack
+  /// the `OutputSourceMetadata` metadata that identifies their input.
   private static Optional<Explanation> byPath(Explanation from, ObjectInfo result) {
     JobSpec spec = from.job().spec();
     Map<String, Explanation.Input> byOutput = new HashMap<>();

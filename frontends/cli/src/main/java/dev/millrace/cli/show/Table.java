@@ -8,7 +8,7 @@ import java.util.List;
 public final class Table {
   private static final String RIGHT = ">";
 
-  /// The most rows that a table keeps after [#inBatches].
+  /// The number of rows after which a table is printed in parts, if [#inBatches] was called.
   private static final int BATCH_ROWS = 10_000;
 
   private final int[] widths;

@@ -37,7 +37,7 @@ public final class TextOnlyOutputStream extends BlockOutput {
     terminal.write(source, offset, length);
   }
 
-  // An incomplete character at the end is not an error.
+  // Whether the bytes are UTF-8 without NUL. An incomplete character at the end is allowed.
   private static boolean text(byte[] bytes, int offset, int length) {
     for (int i = offset; i < offset + length; i++) {
       if (bytes[i] == 0) {

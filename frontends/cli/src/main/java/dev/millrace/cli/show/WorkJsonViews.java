@@ -12,11 +12,12 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The JSON that `--json` prints about where jobs run: nodes, tasks, attempts and balancers.
+/// The JSON that `--json` prints about where jobs run: nodes, tasks, attempts and balancers (job
+/// schedulers).
 public final class WorkJsonViews {
   private WorkJsonViews() {}
 
-  /// The fields that a job has only in a cluster.
+  /// Returns the fields that describe how a job is spread over a cluster's workers.
   static Map<String, @Nullable Object> spread(JobSpread spread) {
     Map<String, @Nullable Object> fields = new LinkedHashMap<>();
     fields.put("nodes", spread.nodes().stream().map(WorkJsonViews::work).toList());

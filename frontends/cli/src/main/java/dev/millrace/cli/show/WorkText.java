@@ -13,7 +13,7 @@ import java.util.function.Function;
 /// Formats the nodes, tasks and attempts of a job as human-readable text.
 public final class WorkText {
   /// Orders attempts by input offset rather than by task, because a resumed job may number its
-  /// pieces differently.
+  /// tasks differently.
   private static final Comparator<TaskAttempt> BY_PIECE =
       Comparator.comparingInt((TaskAttempt attempt) -> attempt.task().stage())
           .thenComparingLong(TaskAttempt::inputOffset)
@@ -63,8 +63,8 @@ public final class WorkText {
     return table;
   }
 
-  /// Returns a table with one row per attempt, in which the attempts for the same piece are
-  /// adjacent.
+  /// Returns a table with one row per attempt, in which the attempts for the same part of the input
+  /// are adjacent.
   ///
   /// @param createdMillis when the job was created. Start times are shown relative to it
   public static Table attempts(List<TaskAttempt> attempts, long createdMillis) {

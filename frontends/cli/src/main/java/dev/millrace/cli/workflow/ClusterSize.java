@@ -6,9 +6,10 @@ import dev.millrace.model.task.Resources;
 import java.util.Comparator;
 import java.util.List;
 
-/// The cores and memory that the workers offer to steps.
+/// The cores and memory of the cluster's workers. `millrace workflow` uses them to size its steps,
+/// which are the containers that it runs as jobs.
 ///
-/// @param workers at least one
+/// @param workers the resources of each worker; never empty
 record ClusterSize(List<Resources> workers) {
   /// The minimum resources of a step.
   private static final Resources SMALLEST = new Resources(8 * ByteUnits.MIB, 10);
@@ -43,8 +44,9 @@ record ClusterSize(List<Resources> workers) {
         TaskLimits.USUAL.memoryBytes(), perMilliCore * Math.max(Resources.ONE_CORE, milliCores));
   }
 
-  /// Reduces a demand that no worker can meet. Docker, too, runs a container whose limits are above
-  /// the size of its machine.
+  /// Returns the resources to request for a step. A demand that no worker can meet is reduced to
+  /// the size of the largest worker instead of being refused, because Docker also runs a container
+  /// whose limits exceed its machine.
   Resources fit(Resources demand) {
     Resources most = workers.stream().anyMatch(one -> one.holds(demand)) ? demand : largest();
     return new Resources(

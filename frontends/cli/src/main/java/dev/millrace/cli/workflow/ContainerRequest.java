@@ -7,8 +7,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// A container that an engine asked for, in terms that don't depend on the tool it called. The
-/// parser of that tool fills in the fields.
+/// A container that a workflow engine, such as Nextflow, asked to run. It has the same form whether
+/// the engine called Docker, Podman or Singularity. `DockerRun` or `SingularityCommands` fills in
+/// the fields from the command line.
 final class ContainerRequest {
   /// A file or folder of this PC that appears in the container.
   ///

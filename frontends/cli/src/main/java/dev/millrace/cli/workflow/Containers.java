@@ -12,8 +12,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/// The containers of one run, which `docker stop` and similar commands find by name or ID.
-/// Thread-safe.
+/// The containers that a workflow engine has started during one `millrace workflow` run. Each one
+/// actually runs as a job on the cluster. The emulated `docker stop` and similar commands find them
+/// here by name or ID. Thread-safe.
 final class Containers {
   /// The exit status of a container that SIGKILL ended.
   static final int KILLED = 137;

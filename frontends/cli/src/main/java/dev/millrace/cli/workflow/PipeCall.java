@@ -22,8 +22,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
-/// The JVM's side of one call from `stand-in.sh`, with which it communicates through named pipes
-/// and `/proc`. It is used by one thread.
+/// The JVM's side of one call from a stand-in. A stand-in is a copy of `stand-in.sh` that replaces
+/// a container tool such as `docker` under `millrace workflow`. Its streams pass through named
+/// pipes, and its arguments and environment are read from `/proc`. An instance is used by one
+/// thread.
 ///
 /// No method can block on a stand-in that was killed: each pipe is first opened for both reading
 /// and writing, which never waits, and only then in the direction that is needed.
@@ -107,7 +109,8 @@ final class PipeCall implements StandInCall, AutoCloseable {
     }
   }
 
-  /// The JDK's adapters for a file channel assume a regular file, and wait for a full buffer.
+  /// Wraps a pipe as a stream. The JDK's own adapters for a file channel assume a regular file, and
+  /// wait for a full buffer.
   static InputStream reader(FileChannel pipe) {
     return new BlockInput() {
       @Override
@@ -135,7 +138,8 @@ final class PipeCall implements StandInCall, AutoCloseable {
     };
   }
 
-  /// The first line on the output pipe says whether the stand-in has to send its input.
+  /// Writes the first line of the output pipe, unless it has been written already. The line is
+  /// `input` if the stand-in must forward its standard input, and otherwise `output`.
   private void sendOrder(String order) throws IOException {
     if (!orderSent) {
       orderSent = true;

@@ -4,7 +4,8 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 
-/// The settings of one workflow run.
+/// The settings of one execution of `millrace workflow`, in which an engine such as Nextflow runs
+/// its steps as jobs on the cluster.
 ///
 /// @param id groups the run's jobs
 /// @param memoryBytes the memory for a step that declares none

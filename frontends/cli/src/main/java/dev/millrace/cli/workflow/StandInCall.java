@@ -7,8 +7,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// One invocation of a stand-in, which is a script that takes the place of a container tool, such
-/// as `docker run …`.
+/// One invocation of a stand-in, such as `docker run …`. A stand-in is a script that `millrace
+/// workflow` puts on a workflow engine's `PATH` in place of a container tool, and that forwards
+/// each invocation to this process.
 interface StandInCall {
   /// What a standard stream of the stand-in refers to.
   ///
@@ -52,8 +53,8 @@ interface StandInCall {
 
   OutputStream err();
 
-  /// Tells the stand-in that this many bytes were stored directly in the file of its standard
-  /// output.
+  /// Tells the stand-in to advance its standard output by `bytes`, because that output was stored
+  /// directly in the file to which the stream is redirected.
   void skipOutput(long bytes);
 
   /// Runs `action` when the stand-in has exited or was killed, at once if that has happened.

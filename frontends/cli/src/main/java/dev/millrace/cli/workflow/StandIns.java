@@ -29,7 +29,8 @@ import java.util.function.ToIntFunction;
 /// that only its owner can enter. A guard process removes the folder when this process ends, and
 /// after a crash also stops the engine and cancels the jobs. Thread-safe.
 final class StandIns implements AutoCloseable {
-  /// The stand-in through which a hook reports a step that runs on this PC.
+  /// The name of the stand-in that an engine hook calls to report a workflow step that runs on this
+  /// PC instead of the cluster.
   static final String LOCAL_STEP = "millrace-local-step";
 
   private static final List<String> TOOLS =
@@ -43,8 +44,9 @@ final class StandIns implements AutoCloseable {
   private final FileChannel requests;
   private final Semaphore permits = new Semaphore(MAX_CALLS);
 
-  /// @param folder must not exist yet
-  /// @param cancel the command that cancels the jobs whose IDs follow it, or empty
+  /// @param folder the private folder, which must not exist yet
+  /// @param cancel the command that the guard runs after a crash, with the IDs of the jobs to
+  ///   cancel appended; may be empty
   StandIns(Path folder, List<String> cancel) throws IOException {
     this.folder = folder;
     var ownerOnly = PosixFilePermissions.fromString("rwx------");

@@ -21,8 +21,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/// The Manage access pages, which show who has access and why, revoke that access, and restrict the
-/// ways in which accounts can share files.
+/// The Manage access pages, which show who has access and why, and revoke that access. They also
+/// withhold capabilities, that is, they restrict what accounts may do to share files (such as
+/// publishing them).
 public final class AccessPages {
   /// The access page for one bucket, folder or file, or for the policies and ACLs of all buckets.
   ///

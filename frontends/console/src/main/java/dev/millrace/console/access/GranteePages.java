@@ -22,7 +22,7 @@ public final class GranteePages {
   ///
   /// @param file the file's key, if the path refers to a single file in that folder
   public record Target(Folder folder, Optional<String> file) {
-    /// Reads `BUCKET[/PATH]` as the access report does: a path without a final slash means a
+    /// Parses `BUCKET[/PATH]` as the access report does: a path without a final slash means a
     /// folder, unless a file has that name.
     static Target of(ConsoleRequest request, String place) {
       String[] parts = place.replaceFirst("^(mr|s3)://", "").split("/", 2);
@@ -70,7 +70,7 @@ public final class GranteePages {
         Grantee.all(request).stream().filter(it -> !it.rightsOn(folder).isEmpty()).toList());
   }
 
-  /// Grants a user or group a preset on a folder, replacing any previous preset.
+  /// Grants a user or group a preset (Viewer or Editor) on a folder, replacing any previous preset.
   private static void add(ConsoleRequest request) {
     Target target =
         Target.of(

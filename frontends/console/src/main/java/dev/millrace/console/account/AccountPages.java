@@ -14,6 +14,9 @@ import java.util.concurrent.TimeUnit;
 
 /// The page "My account": a person's password, tokens, access keys and sessions.
 public final class AccountPages {
+  /// The content of the page.
+  ///
+  /// @param s3 the user's S3 access keys
   public record View(
       List<Credential> sessions,
       List<Credential> tokens,

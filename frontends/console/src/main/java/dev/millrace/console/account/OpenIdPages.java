@@ -20,8 +20,9 @@ import java.util.Optional;
 /// rather than a form, because the Content Security Policy doesn't let a form redirect to another
 /// site.
 public final class OpenIdPages {
-  /// The cookie that holds a sign-in's state: its seed, the page to show afterwards, and whether
-  /// offline access was requested, separated by dots.
+  /// The cookie that holds the state of a sign-in, in three parts separated by dots: the seed that
+  /// `BEGIN_OPEN_ID` returned, the page to show afterwards (in hex), and whether offline access was
+  /// requested.
   private static final String COOKIE = "millrace-openid";
 
   private static final Duration LIFETIME = Duration.ofMinutes(30);
@@ -77,7 +78,7 @@ public final class OpenIdPages {
       if (e.code() != ErrorCode.UNSUPPORTED || !Boolean.parseBoolean(kept[2])) {
         throw e;
       }
-      begin(request, next, false); // The provider refuses offline access to this client or user.
+      begin(request, next, false); // The provider refused offline access, so retry without it.
       return;
     }
     request.exchange().clearCookie(COOKIE);
@@ -89,7 +90,7 @@ public final class OpenIdPages {
   private static String redeem(ConsoleRequest request, String seed) {
     Form query = request.query();
     if (query.checked("error")) {
-      // Anyone can craft such a link, so show only the error code.
+      // Anyone can craft a callback link with an error in it, so show only the error code.
       String code =
           query.optional("error").filter(it -> it.matches("[a-z_]{1,40}")).orElse("error");
       throw new MillraceException(

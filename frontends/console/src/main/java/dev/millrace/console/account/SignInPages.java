@@ -146,6 +146,7 @@ public final class SignInPages {
     return form.text("new-password");
   }
 
+  /// Returns the submitted form. Fails if the connection isn't safe for passwords.
   static Form confidentialForm(ConsoleRequest request) {
     if (!request.exchange().confidential()) {
       throw new MillraceException(

@@ -31,6 +31,8 @@ public final class AuditPages {
   /// @param query the fields of the filter
   public record View(AuditPage page, Form query, AuditRule rule) {
     /// Returns a URL for `path` that keeps the current filter.
+    ///
+    /// @param after the position in the log after which the page starts
     public String url(String path, String after) {
       return Url.of(
           path,

@@ -6,8 +6,9 @@ import dev.millrace.model.ScrubSummary;
 import java.util.List;
 import java.util.Optional;
 
-/// Runs a scrub in the background, and remembers the last one started from this gateway's console.
-/// A scrub can take hours, so no request waits for it. Thread-safe.
+/// Runs a scrub (a check of all stored data for damage) in the background, and remembers the last
+/// one started from this gateway's console. A scrub can take hours, so no request waits for it.
+/// Thread-safe.
 public final class BackgroundScrub {
   /// The state of a scrub, which is running until it has either results or a failure.
   public record State(long startedMillis, List<NodeScrub> results, Optional<String> failure) {

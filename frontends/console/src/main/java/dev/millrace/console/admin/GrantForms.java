@@ -26,6 +26,8 @@ public final class GrantForms {
 
   private GrantForms() {}
 
+  /// Registers the routes of the forms, either for accounts or for groups.
+  ///
   /// @param path the URL prefix of the account or group pages, to which a name is appended
   static void addTo(
       Routes routes, String path, Operation<Rights, ?> grant, Operation<Rights, ?> revoke) {

@@ -15,11 +15,11 @@ import dev.millrace.console.frame.Url;
 import java.util.List;
 import java.util.Locale;
 
-/// The page of one group.
+/// The pages and forms that create, show and remove a group of users, and change its members.
 public final class GroupPages {
   private static final String PATH = PeoplePages.PATH + "/groups";
 
-  /// A group.
+  /// The content of a group's page.
   ///
   /// @param others the accounts that are not members
   public record View(Group group, List<String> others) {}

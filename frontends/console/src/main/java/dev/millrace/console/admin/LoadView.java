@@ -19,8 +19,8 @@ public record LoadView(List<MachineLoad> machines) {
             .toList());
   }
 
-  /// Returns the number of occupied slots. Workers time-slice their slots, so a machine can have
-  /// more unfinished tasks than slots.
+  /// Returns the number of occupied task slots. Tasks take turns in a worker's slots, so a machine
+  /// can have more unfinished tasks than slots.
   public static int busySlots(MachineLoad machine) {
     return Math.min(
         machine.slots().orElse(0),

@@ -14,7 +14,9 @@ import java.util.Optional;
 
 /// A node as shown on the Machines page.
 ///
-/// @param state the state as `millrace nodes` shows it
+/// @param state the state as `millrace nodes` shows it; `open` means online and in normal service
+/// @param leads whether the node is the leader of the cluster's masters
+/// @param slots how many tasks the node can run at once
 /// @param sandbox the sandbox level, or empty if the sandbox is untested or unusable
 public record Machine(
     NodeId id,

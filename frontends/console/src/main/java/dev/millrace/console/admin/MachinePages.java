@@ -27,14 +27,19 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/// The Machines page, which shows resource use, and adds, drains, removes and verifies machines.
-/// People who aren't administrators see only the [LoadView].
+/// The Machines page, which shows resource use. Administrators can also add and remove machines,
+/// drain them (move their data to other machines), and start a scrub (a check of the stored data).
+/// Other people see only the [LoadView].
 public final class MachinePages {
   static final String PATH = "/machines";
 
   private static final Set<Role> USUAL_ROLES =
       Set.of(Role.STORAGE, Role.GATEWAY, Role.BALANCER, Role.WORKER);
 
+  /// The content of the page for administrators.
+  ///
+  /// @param cluster whether this node is part of a cluster, rather than standalone
+  /// @param scrub the last scrub that was started from this console
   public record View(
       List<Machine> machines,
       boolean cluster,

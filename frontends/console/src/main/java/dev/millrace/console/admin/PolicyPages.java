@@ -14,7 +14,8 @@ import dev.millrace.console.frame.Url;
 import java.util.List;
 import java.util.function.Function;
 
-/// Shows and changes the policies for accounts and groups, and attaches them.
+/// The pages that list, edit and remove access policy documents, and attach them to accounts and
+/// groups.
 public final class PolicyPages {
   public static final String PATH = PeoplePages.PATH + "/policies";
 

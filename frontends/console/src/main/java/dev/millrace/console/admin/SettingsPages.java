@@ -24,7 +24,8 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/// The bucket settings page, which sets each bucket's storage policy and retention rule.
+/// The bucket settings page. It sets each bucket's storage policy (how many copies are stored, or
+/// which erasure coding is used) and its retention rule (`KeepRule`: how long files are kept).
 public final class SettingsPages {
   private static final String PATH = "/settings";
   private static final long MAX_DAYS = 36_500;

@@ -14,7 +14,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/// The sign-in settings page, which has one form for each prefix of the setting keys.
+/// The sign-in settings page. It has one form for each group of settings, such as the keys that
+/// start with `ldap.` or `oidc.`.
 public final class SignInSettingsPages {
   private static final String PATH = PeoplePages.PATH + "/sign-in";
 

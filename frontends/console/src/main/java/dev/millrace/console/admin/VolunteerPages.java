@@ -15,7 +15,8 @@ import dev.millrace.model.BucketName;
 import java.util.List;
 import java.util.Optional;
 
-/// The page that invites volunteers and controls which buckets' files they may receive.
+/// The page that invites volunteers, and controls which buckets' files they may receive. A
+/// *volunteer* is a PC outside the cluster whose owner lets it run tasks.
 public final class VolunteerPages {
   private static final String PATH = "/machines/volunteers";
 

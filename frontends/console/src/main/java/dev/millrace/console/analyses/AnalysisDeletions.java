@@ -24,7 +24,7 @@ public final class AnalysisDeletions {
 
   /// Data that is about to be deleted, and the analyses that have read it.
   public record Dependents(Selection selection, List<ResultFolder> results) {
-    /// Whether a result is in a selected folder.
+    /// Whether an analysis result is inside one of the selected folders, and so is deleted with it.
     public boolean includes(ResultFolder result) {
       return result.bucket().equals(selection.folder().bucket())
           && selection.folders().stream()
@@ -67,7 +67,7 @@ public final class AnalysisDeletions {
         ListPages.url(Folder.of(request), ""));
   }
 
-  /// The analyses of the selected rows of the list.
+  /// Returns the newest analysis of each recording that is selected in the list.
   private static List<ResultFolder> selected(ConsoleRequest request) {
     Selection selection = Selection.of(request);
     Map<String, Analysis> analyses =

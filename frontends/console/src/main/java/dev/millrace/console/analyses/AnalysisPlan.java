@@ -27,9 +27,11 @@ import java.util.UUID;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// Works out how to read each selected recording before it is analysed: its template, and the
-/// questions that its file raises. An answer changes the template only for the files that raised
-/// the question.
+/// Works out how to read each selected recording (a file of vital signs or ECG) before the console
+/// starts its analysis. A `Template` describes how to read a recording, such as its time format and
+/// the meaning of each column. Where a file is ambiguous, for example between day-first and
+/// month-first dates, it raises a question (`FormatQuestion`) for the user. An answer changes the
+/// template only for the files that raised the question.
 public final class AnalysisPlan {
   private static final int MAX_PREVIEWS = 10;
 
@@ -42,6 +44,7 @@ public final class AnalysisPlan {
   ///
   /// @param file the key of its main file
   /// @param answers the answers, each in the form `SETTING=VALUE`
+  /// @param asks whether the file still raises an unanswered question
   /// @param failure the reason why the analysis is already known to fail, if any
   public record Item(
       Found recording,
@@ -236,7 +239,8 @@ public final class AnalysisPlan {
 
   /// Returns the meanings that a user can assign to a column, as a map from answer to label.
   public Map<String, String> meanings(String column) {
-    // Names are compared by their letters and digits.
+    // Replace `=`, which separates a setting from its value. The column still matches, because
+    // names are compared only by their letters and digits.
     String name = column.replace('=', ' ');
     Map<String, String> meanings = new LinkedHashMap<>();
     meanings.put("clock.column=" + name, "Time");

@@ -16,13 +16,16 @@ import java.util.Map;
 import java.util.function.DoublePredicate;
 import java.util.stream.Collectors;
 
-/// Serves a time range of a chart, either as JSON for `charts.js` or as a table.
+/// Serves a time range of one of an analysis's charts, either as JSON for `charts.js` or as a
+/// table. The data is a list of *columns*, each with the minimum and maximum value in a short
+/// interval.
 public final class ChartData {
   private static final int TABLE_ROWS = 200;
 
-  /// The dialog with the values of a view.
+  /// The dialog that shows a chart's visible values as a table.
   ///
-  /// @param beats whether the values are the labels of beats
+  /// @param beats whether the values are `BeatLabel` numbers, which classify heartbeats, rather
+  ///   than measurements
   public record Table(Report.Chart chart, boolean beats, Timeline timeline, ChartView view) {
     /// Returns the symbol of a single beat or, for a column of several beats, whether they are all
     /// normal.

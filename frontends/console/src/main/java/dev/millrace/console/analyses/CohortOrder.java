@@ -18,12 +18,14 @@ public record CohortOrder(String column, boolean reversed) {
   /// vital sign.
   public static final String SIGN = "sign:";
 
-  /// The order after a click on the heading of a column.
+  /// Returns the order that results from a click on a column's heading. A second click on the same
+  /// column reverses it.
   CohortOrder after(String clicked) {
     return new CohortOrder(clicked, clicked.equals(column) && !reversed);
   }
 
-  /// The value of `aria-sort`.
+  /// Returns the value for `aria-sort`. Columns ascend by default, but the sort by result descends,
+  /// from the highest priority.
   public String direction() {
     return reversed == column.isEmpty() ? "ascending" : "descending";
   }

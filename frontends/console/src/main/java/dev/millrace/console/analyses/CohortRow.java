@@ -24,8 +24,9 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/// One row of the recordings table: either one person in a recording, or a recording without a
-/// result.
+/// One row of the table that compares a folder's recordings (the *cohort*). It shows either one
+/// person in a recording, or a recording without a result. In method names, a *sign* is a vital
+/// sign such as the heart rate.
 ///
 /// @param index the person's position in the report
 public record CohortRow(RecordingRow recording, int index, Optional<PersonSummary> person) {
@@ -179,6 +180,8 @@ public record CohortRow(RecordingRow recording, int index, Optional<PersonSummar
     return value < limit(sign, true) || value > limit(sign, false);
   }
 
+  /// Returns how far a vital sign went beyond its low or high limit. The result is negative if it
+  /// stayed within that limit.
   private double excess(String sign, boolean low) {
     return low
         ? limit(sign, true) - range(sign).getFirst()

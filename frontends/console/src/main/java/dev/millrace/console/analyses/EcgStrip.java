@@ -37,7 +37,7 @@ public record EcgStrip(
 
   private static final double MIDDLE = 20;
 
-  /// The letter of a beat.
+  /// The letter that classifies a heartbeat, such as `N` for normal, and its horizontal position.
   public record Mark(String x, String letter) {}
 
   /// Builds a strip that starts at `from` seconds.

@@ -17,8 +17,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// Chooses the ECG strips to show with a report, following the conventions of a Holter report. Not
-/// thread-safe.
+/// Chooses the ECG strips (excerpts of a few seconds) to show with a report. As in the report of a
+/// Holter monitor, they show notable events such as the longest pause and the lowest and highest
+/// rates. Not thread-safe.
 final class EcgStrips {
   /// The title of the strip that shows the worst finding.
   static final String FINDING = "ECG at the time of the finding";
@@ -26,7 +27,8 @@ final class EcgStrips {
   /// The shortest pause between two beats that gets its own strip.
   private static final double MIN_PAUSE_SECONDS = 2;
 
-  /// The number of samples that fit into one view.
+  /// The number of samples to read with one call of `ChartReader.view`. A strip with more samples
+  /// is read in several calls.
   private static final int VIEW_SAMPLES = 700;
 
   private static final int MAX_VIEWS = 10;

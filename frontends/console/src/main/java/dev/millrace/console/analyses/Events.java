@@ -25,9 +25,10 @@ import java.util.PriorityQueue;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/// The events in a result that its charts can jump to: the worst episodes, followed by annotations
-/// and notable periods of an ECG, such as those without a signal. If there are too many of the
-/// latter, the longest are kept. Not thread-safe.
+/// The events in an analysis result that its charts can jump to. The worst *episodes* (periods in
+/// which a vital sign was outside its limits) come first. They are followed by annotations and
+/// notable periods of an ECG, such as those without a signal. If there are too many of the latter,
+/// the longest are kept. Not thread-safe.
 public final class Events {
   private static final int MAX_SHOWN = 200;
   private static final int MAX_READ_ROWS = 1_000_000;

@@ -9,8 +9,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/// A question about how to read one or more files, together with its answers in the submitted form.
-/// An answer for one file overrides the answer for all files.
+/// A question on the console's analysis form about how to read one or more recordings, such as
+/// their time zone. It holds the answers from the submitted form. An answer for one file overrides
+/// the answer for all files.
 public final class FormatQuestionField {
   /// Limits the number of per-file answers, because a form can only have so many fields.
   private static final int MAX_OWN_ANSWERS = 200;
@@ -28,8 +29,8 @@ public final class FormatQuestionField {
   /// Returns the name of the form field for a question. Questions with the same choices share a
   /// field.
   static String field(FormatQuestion question) {
-    // The example rates depend on the column meanings, so compare only the first, which shows their
-    // kind.
+    // The choices for `clock.rate` are example rates that depend on the column meanings. Compare
+    // only the first, which is enough to tell which kind of rate question this is.
     int compared = question.id().equals("clock.rate") ? 1 : question.choices().size();
     return "answer-"
         + question.id()

@@ -21,7 +21,7 @@ public record Histogram(List<Bar> bars) {
   /// @param share the fraction of the measured time, from 0 to 1
   public record Bar(
       int percent, double seconds, double share, double left, double width, double height) {
-    /// Returns the chart band that the bar belongs to.
+    /// Returns the name of the saturation range that the bar is in, which determines its style.
     public String band() {
       return percent < 80 ? "deep" : percent < 90 ? "low" : "usual";
     }

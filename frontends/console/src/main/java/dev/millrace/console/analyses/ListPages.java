@@ -30,7 +30,8 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/// The list of recordings, with their states and main figures.
+/// The page that lists a folder's patient-monitor recordings, with the state and the main results
+/// of each one's analysis.
 public final class ListPages {
   private static final int MAX_LINES = 2000;
   private static final int MAX_SCRIPT_FIGURES = 2;
@@ -171,7 +172,8 @@ public final class ListPages {
     AnalysisDeletions.addTo(routes);
   }
 
-  /// The address of an action on the recordings of a folder, such as `/confirm`.
+  /// Returns the URL of an action, such as `/confirm`, on a folder's recordings. An empty action
+  /// gives the URL of the list.
   public static String url(Folder folder, String action) {
     return folder.analysesUrl(action);
   }

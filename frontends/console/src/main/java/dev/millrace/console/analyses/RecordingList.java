@@ -32,7 +32,8 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/// One page of the recordings in a folder and in the folders below it, by key.
+/// One page of the console's list of recordings (files of vital signs or ECG) in a folder and its
+/// subfolders, sorted by key. Each row pairs a recording with its newest analysis, if it has one.
 ///
 /// @param next the key after which the next page begins
 public record RecordingList(List<RecordingRow> recordings, Optional<String> next) {
@@ -50,7 +51,8 @@ public record RecordingList(List<RecordingRow> recordings, Optional<String> next
     Page<String> keys = rowKeys(folder, after, end, stored, analyses);
     Map<String, Analysis> byContent = byContent(millrace, folder, keys.entries());
     if (!analyses.values().containsAll(byContent.values())) {
-      // The search by content may have noticed a rename.
+      // Looking up analyses by content can make the service notice that a recording was renamed, so
+      // read the lists again.
       analyses = newestByKey(millrace, folder);
       keys = rowKeys(folder, after, end, stored, analyses);
       byContent = byContent(millrace, folder, keys.entries());
@@ -93,8 +95,8 @@ public record RecordingList(List<RecordingRow> recordings, Optional<String> next
         .byKey();
   }
 
-  /// Finds analyses for the remaining keys. Their results are stored where the user can't read them
-  /// directly, and are read through the recording instead.
+  /// Finds analyses for the keys that aren't in `found`. These results are stored in folders that
+  /// the user can't read, but the user may see them because the user can read the recording.
   private static Map<String, Analysis> byRecording(
       Millrace millrace, Folder folder, List<String> keys, Map<String, Analysis> found) {
     List<ObjectKey> others =

@@ -9,11 +9,13 @@ import dev.millrace.console.frame.Url;
 import dev.millrace.model.ObjectRef;
 import java.util.Optional;
 
-/// A recording in the list of recordings.
+/// A row in the console's list of recordings (files of vital signs or ECG), with the state of the
+/// recording's analysis.
 ///
 /// @param file the recording's main file, or the result folder if the recording is stored elsewhere
 /// @param analysis the newest analysis
-/// @param ofRecording whether the user reads the result through the recording rather than directly
+/// @param ofRecording whether the user sees the result through permission to read the recording,
+///   rather than the result folder
 /// @param summary the summary of a finished analysis, if it can be read
 /// @param note what has happened to the recording since the analysis, or an empty string
 public record RecordingRow(

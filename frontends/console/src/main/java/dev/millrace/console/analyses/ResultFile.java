@@ -8,10 +8,11 @@ import dev.millrace.client.operation.ResultOperations.ResultPart;
 import dev.millrace.tables.Source;
 import java.util.Base64;
 
-/// One version of a result file, which the user reads through its recording rather than directly.
-/// Each read makes one call.
+/// One file of an analysis result, for a user who may read the analysed recording but not the
+/// result folder. Each read is a call to the analysis service, and fails if the file's version has
+/// changed since it was opened.
 ///
-/// @param head an empty part of the file, which gives its version, size and time
+/// @param head the response to a zero-length read, which gives the file's version, size and time
 record ResultFile(Millrace millrace, ResultFolder folder, String name, ResultPart head)
     implements Source {
   static ResultFile open(Millrace millrace, ResultFolder folder, String name) {

@@ -19,11 +19,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/// The folder that contains the analysis result of one recording.
+/// The folder that contains the analysis result of one recording (a file of vital signs or ECG).
 ///
 /// @param path the folder's key, without a trailing `/`
-/// @param ofRecording whether `path` is instead the key of a recording, through which the user
-///   reads its result
+/// @param ofRecording whether `path` is instead the key of the recording. The result is then read
+///   through the analysis service, for a user who may read the recording but not the result folder
 public record ResultFolder(BucketName bucket, ObjectKey path, boolean ofRecording) {
   private static final String RECORDING = "recording";
 

@@ -32,7 +32,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 
-/// The page of one result.
+/// The console page that shows the analysis result of one recording (a file of vital signs or ECG),
+/// and the downloads of its result files.
 public final class ResultPages {
   private static final int MAX_EXPORTS = 50;
 

@@ -22,7 +22,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 
-/// The data for the page of one analysis result.
+/// The data for the console page that shows the analysis result of one recording (a file of vital
+/// signs or ECG). A recording can cover several persons, and the page shows one at a time. A
+/// finding is something abnormal that the analysis detected. An assessment's obstacles are the
+/// problems that make it unreliable, such as an outdated result.
 ///
 /// @param exports the names of the files that the user may download
 /// @param data the recording's main file, if the user may read it
@@ -41,7 +44,8 @@ public record ResultView(
     Optional<Finding> finding,
     Events events,
     List<EcgStrip> strips) {
-  /// The folder of the recording, or else that of the result.
+  /// Returns the folder of the recording or, if the user can't read the recording, the folder that
+  /// contains the result.
   public Folder place() {
     return data.map(file -> Folder.containing(file.bucket(), file.key().value()))
         .orElseGet(() -> Folder.containing(folder.bucket(), folder.path().value()));

@@ -3,9 +3,9 @@ package dev.millrace.console.analyses;
 import dev.millrace.analysis.report.Report;
 import java.util.Locale;
 
-/// A flow diagram of how many rows were kept, dropped as duplicates and rejected, as three SVG
-/// paths in a 400 by 120 box. A non-empty branch is always wide enough to see, and an empty one is
-/// an empty path.
+/// A Sankey diagram of how many of a recording's rows an analysis kept, dropped as duplicates and
+/// rejected, as three SVG paths in a 400 by 120 box. A non-empty branch is always wide enough to
+/// see, and an empty one is an empty path.
 public record RowFlow(String kept, String duplicates, String rejected) {
   private static final double ALL_ROWS = 36;
   private static final double THINNEST = 1.5;

@@ -5,12 +5,17 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 
-/// A small chart as an SVG path: a band from the lowest to the highest value of each step of time.
+/// A small chart of one vital sign, as an SVG path. It draws a band from the lowest to the highest
+/// value in each time interval.
+///
+/// @param sign the name of the vital sign
 public record SparklinePath(String sign, String path) {
   public static final int WIDTH = 96;
   public static final int HEIGHT = 24;
 
-  /// The scale spans at least this share of the highest value, so that a steady sign looks steady.
+  /// The vertical scale spans at least this fraction of the highest value, so that small
+  /// fluctuations aren't magnified. For example, a heart rate that peaks at 100 gets a scale of at
+  /// least 30.
   private static final double MIN_SPAN = 0.3;
 
   static SparklinePath of(Sparkline line) {

@@ -28,7 +28,10 @@ import dev.millrace.model.VolunteerUse;
 import dev.millrace.tables.Source;
 import java.util.List;
 
-/// The page that confirms the template for the selected recordings, and starts their analyses.
+/// The console page on which a user confirms how the selected recordings (files of vital signs or
+/// ECG) will be read, and starts their analyses. A template holds the reading settings, such as the
+/// time format and column meanings. `AnalysisPlan` works out which questions the user must still
+/// answer.
 public final class StartPages {
   private static final int MAX_RECORDINGS = 500;
   private static final String SAMPLES = "Synthetic samples/";

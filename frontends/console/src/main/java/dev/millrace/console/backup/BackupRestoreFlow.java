@@ -21,8 +21,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Restores files from a backup. A dry run produces the [ChangePreview], and a second one checks it
-/// after the user has confirmed. By default, only missing files are restored.
+/// Handles one request of the console's dialog for restoring files from a backup. A dry run first
+/// works out what would change, which is shown as a [ChangePreview]. After the user confirms, a
+/// second dry run checks that the preview is still accurate, and then the real restore starts. By
+/// default, only missing files are restored.
 public final class BackupRestoreFlow {
   /// The dialog that previews a restore.
   ///
@@ -42,11 +44,13 @@ public final class BackupRestoreFlow {
       return files.choices().orElseThrow();
     }
 
+    /// Whether to offer the choice about files that have been moved since the backup.
     public boolean anyMoved() {
       return files.from().equals(files.to())
           && (!choices().skipMoved() || plan().count(Consequence.MOVED_SKIPPED) > 0);
     }
 
+    /// Whether to offer the choice about files whose current contents differ from the backup.
     public boolean anyDiffer() {
       return choices().differing() != OnDifference.SKIP || plan().count(Consequence.KEPT) > 0;
     }
@@ -173,6 +177,9 @@ public final class BackupRestoreFlow {
 
   /// Starts a dry run or the real restore. The preview already shows where replacing a file
   /// destroys it, so replacing needs no second confirmation.
+  ///
+  /// @param cutoff the catalog's position before the preview, which identifies the files that have
+  ///   changed since
   private BackupTask start(
       String target, GetFiles files, Choices choices, boolean dryRun, Optional<Long> cutoff) {
     var chosen =

@@ -41,6 +41,7 @@ public final class SnapshotPages {
   /// One page of a folder's listing.
   ///
   /// @param crumbs the breadcrumbs, ending with the folder itself
+  /// @param first whether this is the first page
   public record View(Place place, SnapshotFolder listing, List<Breadcrumb> crumbs, boolean first) {}
 
   /// The files selected for a restore.

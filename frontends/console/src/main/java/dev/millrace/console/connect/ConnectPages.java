@@ -13,7 +13,8 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/// The Connect page. It creates a token or an access key, and shows it once, inside the snippets.
+/// The Connect page, which helps a user set up the command line, Python or rclone. It creates a
+/// token or an access key, and shows it only once, inside ready-to-paste setup commands.
 public final class ConnectPages {
   private enum Tool {
     COMMAND_LINE,
@@ -23,6 +24,8 @@ public final class ConnectPages {
 
   /// The form on which the user chooses a tool and an operating system.
   ///
+  /// @param localOnly whether the console was opened at a loopback address, which other computers
+  ///   can't use
   /// @param uncoveredHost the S3 host name, if rclone would reject the certificate for that name
   public record Choice(ClientSystem system, boolean localOnly, Optional<String> uncoveredHost) {}
 

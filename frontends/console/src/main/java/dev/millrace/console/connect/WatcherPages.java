@@ -9,7 +9,8 @@ import dev.millrace.console.frame.Routes;
 import dev.millrace.console.frame.Url;
 import java.time.Duration;
 
-/// The list of PCs that upload a folder automatically.
+/// The console page that lists watchers. A watcher is a `millrace sync --watch` process on a PC,
+/// which uploads a folder automatically and checks in regularly.
 public final class WatcherPages {
   private static final String PATH = "/watchers";
 

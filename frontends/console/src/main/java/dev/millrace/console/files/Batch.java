@@ -17,13 +17,14 @@ import java.util.function.Predicate;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
-/// The part of a selection that one request processes. A folder can contain any number of files, so
-/// the browser resubmits the selection with the position of the next batch until all are done.
+/// The part of a file selection that one console request processes, for an action such as delete or
+/// copy. A folder can contain any number of files, so the browser resubmits the selection with the
+/// position of the next batch until all are done.
 ///
 /// @param entries the newest version of each key
 /// @param next the form fields that position the next request, or empty after the last batch
-/// @param covered the delete markers of files in the selected folders whose names have since been
-///   reused
+/// @param covered the delete markers that are no longer the newest version, because a file in the
+///   selected folders was deleted and its name was then reused
 record Batch(List<Listed> entries, Map<String, String> next, List<Listed> covered) {
   static final int ROWS = 500;
 

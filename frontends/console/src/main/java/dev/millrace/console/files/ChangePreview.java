@@ -126,6 +126,8 @@ public final class ChangePreview {
     return respondIfUnconfirmed(verb, bucket, files, fields, Optional.empty());
   }
 
+  /// Like the other `respondIfUnconfirmed`, but also serves a restore that undoes a deletion.
+  ///
   /// @param undoneMillis the time of the deletion that is being undone
   boolean respondIfUnconfirmed(
       String verb,

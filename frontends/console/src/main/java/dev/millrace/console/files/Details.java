@@ -36,6 +36,7 @@ public record Details(
 
   /// The current version of a file that is not deleted.
   ///
+  /// @param kept the explanation of why this version is kept, and for how long
   /// @param copies the state of the file's copies, or empty if the cluster can't determine it right
   ///   now
   public record Current(ObjectInfo file, Preview preview, Why kept, Optional<Copies> copies) {

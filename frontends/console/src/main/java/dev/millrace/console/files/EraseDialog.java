@@ -15,7 +15,9 @@ import dev.millrace.model.KeyScope;
 import java.util.List;
 import java.util.Optional;
 
-/// Shows an administrator what erasing a file or a folder destroys, and afterwards what remains.
+/// Shows an administrator what erasing a file or a folder would destroy, and afterwards what
+/// remains. Unlike a deletion, an erasure is permanent, and can also destroy copies and results
+/// that were made from the file.
 public final class EraseDialog {
   /// The maximum number of entries in each of the dialog's lists.
   public static final int MAX_SHOWN = 500;

@@ -23,7 +23,8 @@ public final class FilePages {
   private static final int PREVIEW_BYTES = (int) (64 * ByteUnits.KIB);
   private static final int PREVIEW_LINES = 500;
 
-  /// A version with its preview.
+  /// The page that previews one version of a file, with links to the previous and next files in its
+  /// folder.
   public record VersionPreview(
       ObjectInfo file, Preview preview, Order order, AdjacentFiles adjacentFiles) {
     /// Returns the URL of the folder page on which the file is listed.
@@ -81,7 +82,8 @@ public final class FilePages {
                 files, Folder.containing(file.bucket(), file.key().value()), order, file.key())));
   }
 
-  /// Compares with the version in the parameter `with`, or else with the current one.
+  /// Compares the requested version with the version in the query parameter `with`, or with the
+  /// current version if that parameter is absent.
   private static void compare(ConsoleRequest request) {
     Files files = request.files();
     ObjectInfo one = files.stat(ref(request));

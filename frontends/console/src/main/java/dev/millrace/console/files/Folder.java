@@ -31,7 +31,7 @@ public record Folder(BucketName bucket, String prefix) {
     return new Folder(new BucketName(request.path("bucket")), request.query().text("folder"));
   }
 
-  /// Reads what [#path] writes.
+  /// Parses a path in the form that [#path] returns.
   public static Folder parse(String path) {
     String[] parts = path.split("/", 2);
     return new Folder(new BucketName(parts[0]), parts.length == 2 ? parts[1] : "");
@@ -47,7 +47,7 @@ public record Folder(BucketName bucket, String prefix) {
     return containing(file.bucket(), file.key().value()).url("", "file", file.key());
   }
 
-  /// The address of an action on a file or on one of its versions, such as `/download`.
+  /// Returns the URL of an action on a file or on one of its versions, such as `/download`.
   public static String urlOf(ObjectRef file, String action) {
     String version = file.version().map(Object::toString).orElse("");
     return Url.of("/files/" + file.bucket() + action, "file", file.key(), "version", version);
@@ -58,7 +58,7 @@ public record Folder(BucketName bucket, String prefix) {
     return key.value().substring(key.value().lastIndexOf('/') + 1);
   }
 
-  /// `bucket/prefix/`.
+  /// Returns the folder's path, in the form `bucket/prefix/`.
   public String path() {
     return bucket + "/" + prefix;
   }
@@ -127,7 +127,7 @@ public record Folder(BucketName bucket, String prefix) {
     return crumbs;
   }
 
-  /// The address of an action on the analyses of this folder.
+  /// Returns the URL of an action on the analyses of this folder's recordings.
   public String analysesUrl(String action) {
     return Url.of("/analyses/" + bucket() + action, "folder", prefix());
   }

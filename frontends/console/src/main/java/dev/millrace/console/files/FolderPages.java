@@ -24,7 +24,8 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// The list of a person's buckets, and the page of a folder.
+/// The page that lists the buckets and folders that a user can access, and the page that lists one
+/// folder's contents. This class also has the endpoints that the browser's upload script calls.
 public final class FolderPages {
   /// The maximum length of a page's URL. Request headers are limited to 24 KiB, and can contain
   /// that URL three times.

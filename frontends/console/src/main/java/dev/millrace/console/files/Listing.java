@@ -101,7 +101,7 @@ public record Listing(
     return first.next().isPresent() || TrashRows.markers(first).findAny().isPresent();
   }
 
-  /// The newest version of one key. A delete marker counts only if `deletedToo`.
+  /// Returns the newest version of one key. A delete marker counts only if `deletedToo` is true.
   public static Optional<Listed> newest(
       Files files, BucketName bucket, String key, boolean deletedToo) {
     var first = new ListRequest(bucket, key, "", deletedToo, Optional.empty(), 1);

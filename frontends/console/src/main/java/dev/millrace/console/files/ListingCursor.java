@@ -18,7 +18,7 @@ public record ListingCursor(String after, long skipped) {
     return new ListingCursor(key, 0);
   }
 
-  /// The page of a sorted listing that has the entry with this index.
+  /// Returns the start of the page that contains the entry with this index, in a sorted listing.
   public static ListingCursor ofRow(long index) {
     return new ListingCursor("", index / Listing.PAGE_ENTRIES * Listing.PAGE_ENTRIES);
   }

@@ -126,7 +126,8 @@ public final class MoveForm {
   /// Starts or continues a move. Returns empty if it has responded with a confirmation dialog
   /// instead.
   private Optional<Progress> progress(String verb, List<Renamed> renames, boolean offersReplace) {
-    // Other names have other effects, so the move is planned again after "Keep both".
+    // "Keep both" gives the files numbered names, which can have other effects, so the move is
+    // planned again.
     boolean renumbers = form.text("conflicts").equals("both");
     if (renumbers) {
       fields.put("numbered", "on");
@@ -202,7 +203,8 @@ public final class MoveForm {
             "effects", plan.effects().size(), plan.effects().stream().map(Effect::text).toList()));
   }
 
-  /// A move without a dialog needs no cutoff, because it replaces nothing.
+  /// Returns the catalog position after which changed files are skipped (see `ChangePreview`). A
+  /// move without a dialog needs none, because it replaces nothing.
   private Optional<Long> cutoff() {
     return preview.isConfirmed() ? preview.cutoff() : Optional.empty();
   }
@@ -242,6 +244,8 @@ public final class MoveForm {
         Optional.ofNullable(fields.get("problem")));
   }
 
+  /// Returns `count` plus the total of the earlier parts, which the form carries in `field`. Once
+  /// the part is done, the new total is stored for the next request.
   private long sum(String field, long count, Progress part) {
     long before = form.number(field).orElse(0L);
     fields.put(field, Long.toString(part.done() ? before + count : before));

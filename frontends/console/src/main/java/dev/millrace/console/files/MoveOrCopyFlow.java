@@ -28,11 +28,17 @@ import java.util.stream.Stream;
 /// Asks for the destination of a move or copy, and copies a selection there. Each request copies a
 /// bounded part, and the browser resubmits the selection with the position of the next part. Copies
 /// share their source's chunks, so no file data is transferred.
+///
+/// Before the first part, `ChangePreview` may ask the user to confirm the files that the copy will
+/// create (the arrivals).
 public final class MoveOrCopyFlow {
-  /// Each selected item costs several commits, so it counts as this many files of a folder.
+  /// Each selected item costs several commits, so it counts as this many files towards the limit of
+  /// one request.
   private static final int ROWS_OF_A_NAME = 10;
 
-  /// The dialog that asks for the folder.
+  /// The dialog that asks for the destination folder.
+  ///
+  /// @param moves whether the selection will be moved rather than copied
   public record Dialog(Selection selection, boolean moves, Picker picker) {}
 
   private final ConsoleRequest request;
@@ -42,11 +48,13 @@ public final class MoveOrCopyFlow {
   private final Folder target;
   private final ChangePreview preview;
 
-  /// The index of the selected item being copied. `newPath` is its destination, and `after` is its
-  /// last copied key.
+  /// The index of the selected item being copied.
   private int index;
 
+  /// The destination of the item being copied, once it has been chosen.
   private Optional<String> newPath;
+
+  /// The last copied key of the item being copied.
   private Optional<String> after;
   private long count;
 
@@ -159,8 +167,8 @@ public final class MoveOrCopyFlow {
     return page.next().map(ListRequest.Cursor::key);
   }
 
-  /// Copies entries, skipping destinations that changed after the cutoff. Someone may have saved a
-  /// file in the new folder since an earlier batch created it.
+  /// Copies entries, skipping destinations that changed after the preview's cutoff time. Someone
+  /// may have saved a file in the new folder since an earlier batch created it.
   private void copy(List<Listed> entries, String path, String to) {
     Batch batch = preview.unchanged(source, new Batch(entries, Map.of(), List.of()), preview::skip);
     Set<ObjectKey> taken =

@@ -17,8 +17,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/// The old and new names of a selection, split into parts that each fit into one move. The split
-/// depends only on the selection, so every request computes the same parts. Not thread-safe.
+/// The old and new names of the files and folders that a user is moving. They are split into
+/// *parts*, each small enough for one move operation of the store. The split depends only on the
+/// selection, so every request computes the same parts. Not thread-safe.
 final class Renames {
   private static final int PART_NAMES = 250;
 
@@ -56,7 +57,8 @@ final class Renames {
     return parts.size();
   }
 
-  /// Returns a part with its final names. Ask for each part only once.
+  /// Returns a part with its final names. Call it only once for each part, because every call uses
+  /// up new numbers.
   List<Renamed> part(int index) {
     return parts.get(index).stream()
         .map(it -> isTaken(it) ? new Renamed(it.from(), unused(it.to())) : it)

@@ -22,7 +22,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/// The search parameters in a URL. Parameters that aren't given are empty strings.
+/// A file search in the console, with the parameters from its URL. Parameters that aren't given are
+/// empty strings. The store searches in steps: each call covers some of the files, and returns
+/// their matches and the position at which to continue.
 ///
 /// @param in the path of the folder to search
 /// @param near the path of the folder in which the user typed the search
@@ -68,7 +70,9 @@ public record Search(
     return new Search(words, in, near, kind, from, to, sort, !deleted);
   }
 
-  /// The address of the search, or of an action on it.
+  /// Returns the URL of the search, or of an action on it.
+  ///
+  /// @param action a path suffix such as `/all`, or an empty string for the search itself
   public String url(String action) {
     return Url.of(
         "/find" + action,

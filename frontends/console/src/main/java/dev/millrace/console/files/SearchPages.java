@@ -12,8 +12,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// The search results page. It shows the first step's matches immediately, and requests further
-/// steps until the page is full.
+/// The search results page. The store searches in steps, each of which covers some of the files.
+/// The page shows the first step's matches immediately, and requests further steps until it is
+/// full.
 public final class SearchPages {
   /// The search results page, or a continuation of it.
   ///

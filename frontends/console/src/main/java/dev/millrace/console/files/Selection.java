@@ -161,7 +161,8 @@ public record Selection(Folder folder, List<ObjectKey> files, List<Folder> folde
     return files.isEmpty() ? folders.getFirst().name() : Folder.nameOf(files.getFirst());
   }
 
-  /// Keeps the displayed folder from disappearing when the selection was its entire contents.
+  /// Keeps the displayed folder from disappearing when the selection was its entire contents, by
+  /// writing a folder marker (an empty entry that stands for the folder).
   void keepFolder(Files stored) {
     try {
       if (!folders.contains(folder) && !Listing.exists(stored, folder.bucket(), folder.prefix())) {

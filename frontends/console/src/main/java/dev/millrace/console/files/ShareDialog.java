@@ -12,7 +12,8 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/// The dialogs that create a share link or an upload link for a selection.
+/// The dialogs that create a link for the selected files or folders: a share link lets others
+/// download them, and an upload link lets others add files.
 public final class ShareDialog {
 
   private ShareDialog() {}

@@ -14,7 +14,8 @@ final class TextDecoder {
 
   private TextDecoder() {}
 
-  /// Decodes bytes, or returns empty when they are not text.
+  /// Decodes bytes, or returns empty if they are not text: that is, if they contain a NUL, or more
+  /// than 5% of the characters are undecodable or unusual control characters.
   static Optional<String> decode(byte[] bytes) {
     String text = new String(bytes, charset(bytes)).replaceFirst("^\uFEFF", "");
     long strange = text.chars().filter(TextDecoder::isStrange).count();
@@ -28,7 +29,7 @@ final class TextDecoder {
 
   private static Charset charset(byte[] bytes) {
     for (Charset wide : List.of(UTF_16LE, UTF_16BE)) {
-      // Recognize UTF-16 without a byte order mark by its share of ASCII characters.
+      // Recognize UTF-16 by its byte order mark, or because most characters then decode as ASCII.
       String text = new String(bytes, wide);
       if (text.startsWith("\uFEFF")
           || text.chars().filter(c -> c > 0 && c < 0x80).count() > text.length() / 2) {

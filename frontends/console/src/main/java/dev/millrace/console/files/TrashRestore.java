@@ -20,9 +20,10 @@ import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/// Restores a selection from the trash, one [Batch] per request. It removes delete markers, so the
-/// files keep their versions and dates. For a folder, it restores the files that the folder's most
-/// recent deletion removed.
+/// Restores a selection from the trash, one [Batch] per request. A deleted file is hidden by a
+/// delete marker on top of its versions. Restoring removes that marker, so the file keeps its
+/// versions and dates. For a folder, this class restores the files that the folder's most recent
+/// deletion removed.
 final class TrashRestore {
   private final ConsoleRequest request;
   private final Form form;
@@ -32,7 +33,7 @@ final class TrashRestore {
   private final BucketName bucket;
   private final ChangePreview preview;
 
-  /// When the user chose Undo, the time of that deletion.
+  /// The time of the deletion to undo, if the user chose Undo.
   private final Optional<Long> undoneMillis;
 
   /// The fields for the next request: which deletions to undo, and the totals so far.
@@ -116,7 +117,10 @@ final class TrashRestore {
         changed);
   }
 
-  /// If a newer file has taken the name, the deleted file comes back as a numbered copy.
+  /// Returns where a deleted file will be restored, or empty if there is nothing to restore. If a
+  /// newer file has taken the name, the deleted file comes back as a numbered copy.
+  ///
+  /// @param newest the newest entry under the file's key
   private Optional<Arrival> arrival(Listed newest, Predicate<Listed> wanted) {
     if (newest.deleteMarker()) {
       return Optional.of(newest).filter(wanted).map(it -> new Arrival(it.key(), Optional.empty()));
@@ -149,7 +153,8 @@ final class TrashRestore {
     return FileChanges.sentence(request, count, "file", one, many);
   }
 
-  /// Selects the markers that a restore removes.
+  /// Returns a predicate that matches the delete markers to remove: those of the deletion being
+  /// undone, or else those of the selected files and of each selected folder's last deletion.
   private Predicate<Listed> ofDeletion() {
     if (form.number("from").isPresent()) {
       Period undone = period("", selection.folder());
@@ -166,7 +171,9 @@ final class TrashRestore {
                         && periods.get(i).contains(marker.createdMillis()));
   }
 
-  /// The period in the form's fields with a suffix, or else that of the folder's last deletion.
+  /// Returns the time span of the deletion to undo, and saves it for the next request. The span
+  /// comes from the form fields `from` and `to` with `suffix` appended. If they are missing, it is
+  /// the span of the folder's last deletion.
   private Period period(String suffix, Folder folder) {
     Period period =
         form.number("from" + suffix)

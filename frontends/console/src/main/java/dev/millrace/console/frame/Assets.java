@@ -35,7 +35,7 @@ public final class Assets {
           "uplot.js", new WebJarFile("uplot", "dist/uPlot.iife.min.js"),
           "uplot.css", new WebJarFile("uplot", "dist/uPlot.min.css"));
 
-  @SuppressWarnings("ArrayRecordComponent") // sent, never compared
+  @SuppressWarnings("ArrayRecordComponent") // the arrays are only sent, never compared
   private record Asset(String type, String version, byte[] plain, byte[] gzipped) {}
 
   private static final Map<String, Asset> LOADED = new ConcurrentHashMap<>();

@@ -23,13 +23,16 @@ final class BasePath {
           "data-beats",
           "data-early");
 
-  // Templates escape `<` in users' text, and also quotes within an attribute.
+  // Matches an opening tag. A regular expression is enough, because templates escape `<` in users'
+  // text, and also quotes within an attribute.
   private static final Pattern TAG = Pattern.compile("<[a-z](?:[^>\"']++|\"[^\"]*+\"|'[^']*+')*+>");
   private static final Pattern ATTRIBUTE = Pattern.compile("([\\w-]++)=\"(/(?!/))?[^\"]*+\"");
 
   private BasePath() {}
 
-  /// @param root replaces the leading slash of each absolute path
+  /// Returns `html` with the prefix added to each URL that is an absolute path.
+  ///
+  /// @param root the prefix, which replaces the leading slash of each such path
   static String addTo(String html, String root) {
     if (root.equals("/")) {
       return html;

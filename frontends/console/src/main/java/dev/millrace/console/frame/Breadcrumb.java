@@ -1,4 +1,4 @@
 package dev.millrace.console.frame;
 
-/// A link to a parent of the current page.
+/// A labelled link, usually to a parent of the current page.
 public record Breadcrumb(String label, String url) {}

@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
 /// toasts survive navigation. A form that fails stays on screen, and `console.js` inserts the error
 /// message into it.
 public final class ConsoleRequest {
-  /// `console.js` sets this cookie.
+  /// Matches the cookie with the browser's time zone, which `console.js` sets.
   private static final Pattern ZONE_COOKIE = Pattern.compile("(?:^|; ?)millrace-zone=([^;]*)");
 
   /// The maximum form size, which fits the largest selection with names of 400 characters after

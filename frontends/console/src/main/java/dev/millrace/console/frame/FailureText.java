@@ -30,7 +30,8 @@ public record FailureText(String title, String advice, String location, String t
     return of(task.error(), job.spec().program().isQuery());
   }
 
-  /// The problem of a rule, or of one of its files.
+  /// Describes the failure of a rule (which runs jobs on files automatically), or of one of its
+  /// files.
   public static FailureText of(String message, Optional<ErrorInfo> info) {
     return of(new ErrorMessage(message, info), false);
   }
@@ -128,7 +129,10 @@ public record FailureText(String title, String advice, String location, String t
                     + "Permanently delete some files, or ask an administrator for a larger quota."));
   }
 
-  /// @param field the limit's label in the job form. The SQL page has no such field
+  /// Returns the wording for a task that exceeded a limit.
+  ///
+  /// @param field the limit's label in the job form
+  /// @param query whether the job is an SQL query, whose page has no such field
   private static Optional<Wording> limit(
       String title, Optional<String> value, String field, boolean query) {
     return Optional.of(

@@ -10,7 +10,8 @@ import dev.millrace.model.JobInfo;
 import dev.millrace.model.JobState;
 import java.util.Optional;
 
-/// Looks up the finding that an analysis job produced.
+/// Looks up the finding of an analysis job, which is the result that the analysis reports to the
+/// user.
 public final class JobFindings {
   private JobFindings() {}
 

@@ -12,6 +12,7 @@ public final class MessageSentences {
   /// Matches a command-line option or a quoted command.
   private static final Pattern SYNTAX = Pattern.compile("(?<![^ '(])--[a-z]|'millrace [a-z]");
 
+  /// Matches the start of a suggested `millrace` or `curl` command.
   private static final Pattern COMMAND =
       Pattern.compile("'millrace [a-z-]|'curl -u :|: millrace [a-z]");
 

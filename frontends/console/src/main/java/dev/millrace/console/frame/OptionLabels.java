@@ -33,6 +33,8 @@ public final class OptionLabels {
           entry("volunteers", "Use volunteer PCs"),
           entry("with", "Additional files"));
 
+  /// Matches an option in `LABELS`. The groups are a preceding "add ", the option's name, and a
+  /// numeric value.
   private static final Pattern OPTION =
       Pattern.compile(
           "(\\badd )?(?<![^ (])--(%s)(?: N| (\\d+(?:,\\d+)*))?(?![^ ,:;)])"
@@ -51,6 +53,7 @@ public final class OptionLabels {
           new Phrase("(?<=\\boption )--([a-z][a-z-]*)", "“$1”"),
           new Phrase("(?<!\\S)--(level|format) ", "“$1” "));
 
+  /// Rewrites for `--answer`, which corresponds to the SQL page's field "File format answers".
   private static final List<Phrase> ANSWERS =
       List.of(
           new Phrase("add --answer ", "enter under “File format answers”: "),
@@ -65,7 +68,7 @@ public final class OptionLabels {
 
   private OptionLabels() {}
 
-  /// Rewords a refusal, a failure or a note of a job.
+  /// Rewords a job's error message or note for the job form.
   public static String ofJob(String message) {
     String text = replace(message, PHRASES);
     return OPTION
@@ -76,7 +79,7 @@ public final class OptionLabels {
                 : Matcher.quoteReplacement(label(found)));
   }
 
-  /// Rewords a failure or a note of a query, whose page also has a field for answers.
+  /// Rewords an SQL query's error message or note. The SQL page also has a field for `--answer`.
   public static String ofQuery(String message) {
     return ofJob(replace(message, ANSWERS));
   }

@@ -91,6 +91,8 @@ public record Problem(
     return new Breadcrumb("Open trash", Url.of("/files/" + bucket, "folder", prefix, "deleted", 1));
   }
 
+  /// Returns the message as sentences. If its advice needs a terminal, that advice is replaced with
+  /// some that suits the console.
   private static String text(ErrorCode code, String message) {
     String plain = MessageSentences.withoutTerminal(message);
     String[] parts = plain.split(": ", -1);

@@ -22,7 +22,8 @@ import java.util.Optional;
 import java.util.StringJoiner;
 import java.util.stream.Stream;
 
-/// The command, files and limits with which a [DecoderMain] runs in the sandbox.
+/// Builds the sandbox request that starts [DecoderMain], the separate JVM that decodes users'
+/// images. The request holds the command line, the files to mount and the resource limits.
 final class DecoderCommand {
   private static final String OPTIONS =
       "-Xms16m -Xmx448m -Xmn16m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:-UsePerfData -Xlog:disable"
@@ -46,7 +47,8 @@ final class DecoderCommand {
           FileUtil.class,
           Validate.class);
 
-  /// [DecoderProcess] has a much shorter time limit for each image.
+  /// The limits for the whole life of the process, which converts many images. [DecoderProcess]
+  /// enforces a much shorter time limit for each image.
   private static final SandboxLimits LIMITS =
       new SandboxLimits(ByteUnits.GIB, 64, 2, 16 * ByteUnits.MIB, Duration.ofDays(1).toMillis());
 

@@ -46,11 +46,13 @@ final class DecoderMain {
   static final byte READ = 3;
   static final byte PICTURE = 4;
 
-  /// ImageJ saves a stack of more than 4 GiB with only one directory, and a description that
-  /// matches this pattern.
+  /// Matches the TIFF description with which ImageJ marks a stack of several images. ImageJ writes
+  /// only one image file directory for a stack of more than 4 GiB, so such a file appears to have a
+  /// single page.
   private static final Pattern IMAGEJ_STACK = Pattern.compile("(?m)^images=(?!1$)\\d+$");
 
-  /// This also bounds the memory of the JPEG decoder, which is outside the heap.
+  /// Images with more pixels are rejected. This also bounds the memory of the JPEG decoder, which
+  /// is allocated outside the heap.
   private static final long MAX_PIXELS = 80_000_000;
 
   private static final long PNG_SIGNATURE = 0x89504e470d0a1a0aL;
@@ -144,8 +146,9 @@ final class DecoderMain {
     }
   }
 
-  /// Makes the reader return the stored bits of deep samples as unsigned integers, for [Samples] to
-  /// interpret. It would otherwise clip floating-point values and alter those of an inverted image.
+  /// Makes the TIFF reader return each sample's stored bits as an unsigned integer, for [Samples]
+  /// to interpret. The reader would otherwise clip floating-point values, and alter the values of
+  /// an inverted (white-is-zero) image.
   private static Samples.Encoding exposeRawSamples(TiffPages tiff, Optional<Directory> tags)
       throws IOException {
     int bits = number(tags, TIFF.TAG_BITS_PER_SAMPLE);

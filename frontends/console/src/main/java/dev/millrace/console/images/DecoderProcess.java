@@ -43,7 +43,10 @@ final class DecoderProcess {
 
   private record Reply(byte kind, Optional<Picture> picture) {}
 
-  /// A process that is killed unless it is claimed in time.
+  /// A process with a kill timer. The process is killed when the timer expires, unless `claim` is
+  /// called first.
+  ///
+  /// @param claimed completes with true to keep the process, or with false to kill it
   private record UnclaimedProcess(RunningProgram process, CompletableFuture<Boolean> claimed) {
     static UnclaimedProcess of(RunningProgram process, Duration time) {
       var claimed = new CompletableFuture<Boolean>();
@@ -58,6 +61,7 @@ final class DecoderProcess {
       return new UnclaimedProcess(process, claimed);
     }
 
+    /// Cancels the kill timer. Returns false if the process can't be used any more.
     boolean claim() {
       boolean alive = process.restartTime();
       return claimed.complete(alive) && alive;
@@ -73,7 +77,7 @@ final class DecoderProcess {
 
   /// Converts one page of an image.
   ///
-  /// @param image writes exactly the given range of the file
+  /// @param image writes exactly the given byte range of the image file to the given stream
   /// @throws MillraceException BAD_INPUT, INVALID_ARGUMENT, TOO_LARGE, BUSY, SANDBOX_INCOMPLETE
   @SuppressWarnings("GuardedBy") // the checker does not follow tryLock
   Picture convert(Request request, BiConsumer<ByteRange, OutputStream> image) {

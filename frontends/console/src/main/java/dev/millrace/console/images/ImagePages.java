@@ -27,7 +27,8 @@ public final class ImagePages {
   private static final int THUMBNAIL_PIXELS = 256;
   private static final int PREVIEW_PIXELS = 2048;
 
-  /// Counting a page can cost a read from the store, so a preview looks only this far ahead.
+  /// How many pages of a multi-page image are counted beyond the one that is shown. The count is
+  /// limited because each page can cost a read from the store.
   private static final int COUNTED_PAGES = 2000;
 
   private static final int MAX_PAGE = 1_000_000;
@@ -136,6 +137,8 @@ public final class ImagePages {
     return Math.clamp(request.query().number("page").orElse(1L), 1, MAX_PAGE);
   }
 
+  /// Returns the secret from which [ThumbnailCache] derives the lookup key and the encryption key
+  /// for one page of a file version.
   private static String secret(ObjectInfo file, int page) {
     return file.id() + " " + file.etag() + " " + file.createdMillis() + " " + page;
   }

@@ -11,15 +11,17 @@ import java.util.DoubleSummaryStatistics;
 import java.util.stream.DoubleStream;
 import java.util.stream.IntStream;
 
-/// The values of an image with more than 8 bits for each sample. Their range is stretched over 0 to
-/// 255, because a 12-bit camera, for example, fills only the darkest sixteenth of a 16-bit file.
+/// Stretches the contrast of an image whose samples (channel values) are signed or have more than 8
+/// bits, so that their range covers 0 to 255. Without this, an image from a 12-bit camera, for
+/// example, would be almost black, because it fills only the darkest sixteenth of a 16-bit range.
 final class Samples {
   // The values of TIFF's SampleFormat tag.
   static final int UNSIGNED = 1;
   static final int SIGNED = 2;
   static final int FLOAT = 3;
 
-  /// One in this many values is clipped at each end, so that a hot pixel does not darken the rest.
+  /// The darkest and the brightest 1 in 2,000 values are clipped, so that a single overexposed
+  /// (hot) pixel doesn't darken the rest of the image.
   private static final int CLIPPED = 2000;
 
   private static final int MEASURED_PIXELS = 100_000;

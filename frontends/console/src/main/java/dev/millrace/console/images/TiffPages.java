@@ -45,7 +45,8 @@ final class TiffPages {
     return Optional.of(pages);
   }
 
-  /// Stops early at a link that leads out of the file or back to an earlier page.
+  /// Follows the chain of directories and records up to `limit` pages. Stops early at a link that
+  /// leads out of the file or back to an earlier page.
   private void follow(ImageInputStream in, int limit) throws IOException {
     boolean big = linkBytes == Long.BYTES;
     long last = in.length() - linkBytes;

@@ -12,11 +12,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Maps the arguments of an instruction to one form field per declared option, and back. Pure.
+/// Converts between the command-line arguments of an instruction (a built-in or plug-in program,
+/// such as `sort`) and the job form, which has one field for each option that the instruction
+/// declares. Has no side effects.
 ///
-/// For example, `sort -rk2` checks `option-reverse` and puts `2` into `option-key`. Arguments that
-/// have no field, such as the options that are accepted only for compatibility with a standard
-/// tool, are kept.
+/// For example, `sort -rk2` selects the checkbox `option-reverse` and puts `2` into the field
+/// `option-key`. Arguments that have no field, such as the options that are accepted only for
+/// compatibility with a standard tool, are preserved.
 public final class ArgumentFields {
   /// One option with its value, or one positional argument.
   ///
@@ -75,7 +77,8 @@ public final class ArgumentFields {
         || (option.use() == Option.Use.WORD && option.usual().isEmpty());
   }
 
-  /// Whether the field must be filled in. `grep -e PATTERN` has no positional pattern, for example.
+  /// Whether the field must be filled in. A main option isn't required if the original arguments
+  /// did without it: `grep -e PATTERN`, for example, has no positional pattern.
   public boolean isRequired(Option option) {
     return isMain(option) && (original.isEmpty() || !values(option).isEmpty());
   }
@@ -150,7 +153,8 @@ public final class ArgumentFields {
     }
   }
 
-  /// Options come first. Positional arguments follow in the order of their declaration.
+  /// Builds the command line. Options come first, and positional arguments follow in the order of
+  /// their declaration.
   private List<String> words(List<Argument> all) {
     List<String> words = new ArrayList<>();
     all.stream().filter(it -> !it.positional()).forEach(it -> words.addAll(it.words()));
@@ -194,7 +198,7 @@ public final class ArgumentFields {
       return new Argument(Optional.of(option), value, List.of(value), true);
     }
     String typed = option.typed().getLast();
-    // Query.of recognizes only the form with an equals sign.
+    // For SQL, write `--option=value` as one word, because `Query.of` recognizes only that form.
     List<String> words =
         option.value() instanceof Option.Value.Flag
             ? List.of(typed)

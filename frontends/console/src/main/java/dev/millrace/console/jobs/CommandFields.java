@@ -15,7 +15,8 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Maps a shell command and its options to form fields, and back. Pure.
+/// Converts between a job's shell command, with its options, and the fields of the job form. The
+/// options include the [Cut], which says how the input is split between tasks. Has no side effects.
 final class CommandFields {
   private CommandFields() {}
 
@@ -44,13 +45,16 @@ final class CommandFields {
         .putLines("companions", settings.companions().texts().stream());
   }
 
-  /// Returns the value that represents an environment in the list box.
+  /// Returns the value that represents a stored software environment in the form's list box.
   static String value(ObjectRef environment) {
     return Url.encode(environment.bucket() + "/" + environment.key());
   }
 
-  /// @param each whether each file gets its own result. The form then hides the fields for
-  ///   splitting, and otherwise those for companion files
+  /// Returns `original` with the user's changes applied.
+  ///
+  /// @param each whether each input file gets its own result. If so, the form hides the fields for
+  ///   splitting the input. Otherwise it hides the field for companion files (files that accompany
+  ///   an input, such as its index)
   static Executable read(Form form, FieldValues fields, Executable original, boolean each) {
     if (form.text("command").isBlank()) {
       throw Form.invalid("command", "Enter a command");
@@ -164,8 +168,8 @@ final class CommandFields {
     };
   }
 
-  /// Returns the entry under “Split input” for a cut. The record options of `millrace run` have the
-  /// same names.
+  /// Returns the value of the “Split input” list box that represents `cut`. The values that start
+  /// with `record-` match the option names of `millrace run`.
   static String split(Cut cut) {
     if (cut.unit() != Unit.RECORDS) {
       return cut.unit().name().toLowerCase(Locale.ROOT);

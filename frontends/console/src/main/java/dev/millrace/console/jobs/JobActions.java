@@ -68,8 +68,9 @@ public final class JobActions {
     request.done(tooLate ? "The job had already ended." : "Cancelled the job.", job.url());
   }
 
-  /// Reruns a job. Unlike [Jobs#again], this keeps the result's name. It replaces the earlier
-  /// result, but not a file that was saved under that name since.
+  /// Reruns a job. Unlike [Jobs#again], this stores the result under the same name as before. The
+  /// new result replaces the earlier one, but doesn't replace a different file that has been saved
+  /// under that name since.
   private static void again(ConsoleRequest request) {
     Jobs jobs = request.jobs();
     Explanation from = jobs.explain(JobPages.id(request), Integer.MAX_VALUE);

@@ -20,10 +20,11 @@ import dev.millrace.model.Program;
 import java.util.List;
 import java.util.Optional;
 
-/// The page that starts a job, either empty or filled in from the earlier job that the query
-/// parameter `job` names.
+/// The console page that starts a job. The form is either empty, or filled in from an earlier job
+/// whose id is in the path or in the query parameter `job`.
 public final class JobForm {
-  /// The picker starts with an earlier job's files selected if there are at most this many.
+  /// If an earlier job had at most this many input files, the file picker opens with them already
+  /// selected.
   private static final int PICKED_INPUTS = 100;
 
   /// The contents of the page.
@@ -40,10 +41,12 @@ public final class JobForm {
       String name,
       String action,
       String optionsUrl) {
+    /// Whether the earlier job produced a separate result for each input file.
     public boolean each() {
       return earlier.filter(it -> it.program().settings().each()).isPresent();
     }
 
+    /// Whether the earlier job saved its result in a user's bucket, rather than in a system bucket.
     public boolean saves() {
       return earlier.filter(it -> !it.outputBucket().system()).isPresent();
     }
@@ -83,6 +86,8 @@ public final class JobForm {
         "/jobs/new/options");
   }
 
+  /// Returns the form filled in from an earlier job.
+  ///
   /// @param same true for “Edit and run again”, and false for “Run on other files”
   private static View filledIn(ConsoleRequest request, boolean same) {
     Explanation earlier = request.jobs().explain(JobPages.id(request), PICKED_INPUTS);

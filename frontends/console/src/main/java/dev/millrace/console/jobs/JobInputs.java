@@ -56,9 +56,11 @@ record JobInputs(
     return new JobInputs(selection, files, labels, folders);
   }
 
-  /// A single folder's results are named by their paths below it. Several items keep their names,
-  /// as in a copy: the folders `mouse-1` and `mouse-2` give `mouse-1/weights.csv` and
-  /// `mouse-2/weights.csv`, and so do these two files if they are selected directly.
+  /// Returns the inputs of a job that produces one result for each file. If a single folder is
+  /// selected, the results are named by their paths within that folder. If several items are
+  /// selected, they keep their names, as they would in a copy. For example, the folders `mouse-1`
+  /// and `mouse-2` give `mouse-1/weights.csv` and `mouse-2/weights.csv`. Selecting those two files
+  /// directly gives the same names.
   private static JobInputs forEach(ConsoleRequest request, List<Location> selection) {
     if (selection.size() == 1 && selection.getFirst().isFolder()) {
       return new JobInputs(
@@ -121,8 +123,9 @@ record JobInputs(
         selection, files, paths.stream().map(it -> it.substring(common)).toList(), List.of());
   }
 
-  /// The folder that a job read. With one result for each file, the inputs' labels are relative to
-  /// it, even if the job had to process only the files in one subfolder.
+  /// Returns the folder that was selected as a job's input. If the job produced one result for each
+  /// file, this is the folder that the input labels are relative to, even if all the files that it
+  /// processed were in one subfolder.
   static Optional<String> folderOf(Explanation job) {
     if (job.inputs().isEmpty()
         || job.inputFolder().isEmpty()

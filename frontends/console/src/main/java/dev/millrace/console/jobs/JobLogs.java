@@ -30,7 +30,8 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// The logs on a job's page, and the page that lists its attempts.
+/// Loads the task logs that are shown on a job's page, and serves the page that lists the job's
+/// attempts. An attempt is one execution of a task on a worker.
 public final class JobLogs {
   /// The maximum number of running tasks' logs on a page, and separately the maximum number of
   /// stored logs.
@@ -47,10 +48,11 @@ public final class JobLogs {
 
   /// One page of a job's logs, starting with those of the running tasks.
   ///
-  /// @param hidden how many running tasks have a log that didn't fit
+  /// @param hidden how many running tasks have a log that didn't fit on the page
   /// @param partial whether this is a later page, or shows only one task
-  /// @param shown the query parameter with which the next update leaves these stored logs out
-  /// @param liveUrl the address of the next update of the job's page
+  /// @param shown the digests of the stored logs on this page. The browser sends them back with its
+  ///   next update request, so that these logs aren't read again
+  /// @param liveUrl the URL from which the browser fetches the next update of the job's page
   public record Logs(
       List<Log> logs,
       int hidden,
@@ -94,13 +96,15 @@ public final class JobLogs {
     };
   }
 
-  /// Reads the page of logs that the query selects. Its parameter `task` selects a single task, and
-  /// `shown` lists the stored logs that the browser already has.
+  /// Reads the page of logs that the URL's query selects. The parameter `task` selects a single
+  /// task, and `shown` lists the stored logs that the browser already has.
   ///
-  /// Keys sort `10` before `2`, so a whole listing is sorted by task number first. The parameter
-  /// `after` selects that listing, and `from` the position in it.
+  /// The store lists keys as text, with task `10` before task `2`, so each batch of listed keys is
+  /// sorted by task number before it is divided into pages. The parameter `after` is the key after
+  /// which the batch starts, and `from` is the position within the sorted batch.
   ///
-  /// @param running the running tasks, which must be listed first so that no log is missed
+  /// @param running the running tasks. Fetch them before calling this method, so that the log of a
+  ///   task that finishes in between isn't missed
   static Logs read(ConsoleRequest request, JobId id, List<RunningTask> running) {
     Form query = request.query();
     String task = query.text("task");

@@ -27,10 +27,11 @@ public final class JobOutput {
 
   private JobOutput() {}
 
-  /// Returns the policy for a new job's output. With “Replace”, the job may replace only the files
-  /// that the user has seen in a preview.
+  /// Returns the overwrite policy for a new job's output. With “Replace”, the job may replace only
+  /// the files that the user has seen in a preview.
   ///
-  /// @return absent if it has responded with that preview, in which case no job must be started
+  /// @return empty if this method has responded with the preview dialog, in which case the caller
+  ///   must not start the job
   static Optional<Overwrite> confirm(ConsoleRequest request, ResultPreview.Destination output) {
     var preview = new ResultPreview(request).add(output);
     boolean replace = request.form().checked("replace");

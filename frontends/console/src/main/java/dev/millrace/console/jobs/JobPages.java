@@ -26,7 +26,9 @@ import java.util.function.Function;
 public final class JobPages {
   private static final int SHOWN_INPUTS = 10;
 
-  /// The part of a job's page that changes.
+  /// The part of a job's page that changes while the job runs.
+  ///
+  /// @param names looks up a node's display name
   public record State(
       JobSummary summary,
       PieceChart chart,
@@ -63,7 +65,8 @@ public final class JobPages {
     routes.get(
         "/jobs/{id}",
         request -> {
-          // The event stream reports only on the jobs that it knows.
+          // Drop the cached job list, because the live event stream reports only on the jobs in
+          // that list, and this job may be newer.
           live.forgetJobs(request);
           Explanation origin = request.jobs().explain(id(request), SHOWN_INPUTS);
           request.page("jobs/job", new View(state(request, live), origin));

@@ -15,10 +15,11 @@ import dev.millrace.model.ObjectInfo;
 import dev.millrace.model.ObjectRef;
 import java.util.Optional;
 
-/// The result of a job that produced a single file.
+/// The result of a job that produced a single file, as shown on the job's page.
 ///
 /// @param name the file name to use for downloads
 /// @param current false if the file has since been replaced, moved or deleted
+/// @param kept explains how long the result is retained, and why
 public record JobResult(ObjectInfo file, String name, boolean current, Why kept, Preview preview) {
   private static final int PREVIEW_BYTES = 4096;
   private static final int PREVIEW_LINES = 12;

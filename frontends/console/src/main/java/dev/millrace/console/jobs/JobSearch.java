@@ -22,16 +22,16 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// The job list, with the filters in the request's query applied.
+/// The console's job list, with the filters in the request's query applied.
 ///
-/// The newest jobs come from the shared live snapshot. A search reads the catalog instead, a
-/// limited number of jobs at a time.
+/// Without filters, the newest jobs come from the cached list in `LiveData`, which open pages
+/// share. A search reads the catalog instead, a limited number of jobs at a time.
 ///
 /// @param state `active`, `done`, `failed`, `cancelled`, or empty for all
 /// @param text words that must all occur in a job's program, inputs, result, owner or id
 /// @param mine whether only the caller's own jobs are listed
 /// @param live whether the list is the unfiltered one, which updates itself
-/// @param older the address that continues the list or the search
+/// @param older the URL of the next page of older jobs, if there are any
 public record JobSearch(
     String state, String text, boolean mine, boolean live, JobList list, Optional<String> older) {
   private static final int SEARCHED_JOBS = 1000;
@@ -46,7 +46,8 @@ public record JobSearch(
     String url = Url.of("/jobs", "state", state, "q", text, "mine", mine ? "on" : "");
     JobList newest = data.jobs(request);
     if (state.isEmpty() && text.isEmpty() && !mine && before.isEmpty()) {
-      // Active jobs are listed whatever their age, so only an ended job marks the position.
+      // The next page starts before the oldest ended job. Active jobs are listed whatever their
+      // age, so they can't mark the position.
       Optional<JobId> last =
           newest.jobs().stream()
               .filter(it -> it.job().state().ended())
@@ -83,7 +84,8 @@ public record JobSearch(
         last.map(it -> Url.of(url, "before", it.job().id())));
   }
 
-  /// Uses the state that the list shows, so an analysis that couldn't read its file has failed.
+  /// Whether a job matches the state filter. This uses the state that the list displays: an
+  /// analysis that couldn't read its file counts as failed, although its job succeeded.
   private static boolean hasState(ConsoleRequest request, JobProgress job, String state) {
     if (!state.equals("done") && !state.equals("failed")) {
       return !state.equals("cancelled") || job.job().state() == JobState.CANCELLED;
@@ -97,7 +99,8 @@ public record JobSearch(
         : job.job().state() == JobState.SUCCEEDED && !summary.failed();
   }
 
-  /// The inputs are looked up only for words that the rest of the job doesn't contain.
+  /// Whether every word of the search text occurs in the job's description or its input names. The
+  /// inputs need another request, so they are read only if some words are still missing.
   private static boolean contains(ConsoleRequest request, JobProgress job, String text) {
     var summary = new JobSummary(job, Optional.empty());
     List<String> missing = new ArrayList<>(List.of(lower(text).split("\\s+", -1)));

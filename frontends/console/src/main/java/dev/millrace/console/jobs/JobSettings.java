@@ -16,7 +16,9 @@ import dev.millrace.sql.Query;
 import java.util.List;
 import java.util.Optional;
 
-/// What a job or a rule runs, without its inputs and its output.
+/// The program and options of a job or a rule, without its inputs and output, as the console's
+/// forms edit them. A program is either a shell command or an instruction (a built-in or plug-in
+/// program). A rule runs a program automatically on the files in a folder.
 public record JobSettings(Program program, JobOptions options) {
   /// The value that selects a shell command. No instruction can have this name.
   public static final String COMMAND = "--exec";
@@ -77,7 +79,8 @@ public record JobSettings(Program program, JobOptions options) {
         other.options.with(options.priority()).with(options.volunteers()));
   }
 
-  /// These settings for one result per file, in which case files are never split.
+  /// Returns these settings, changed to produce one result per input file. In that mode, files are
+  /// never split.
   JobSettings forEachFile() {
     ProgramSettings settings = program.settings();
     if (settings.each()) {
@@ -98,7 +101,8 @@ public record JobSettings(Program program, JobOptions options) {
         options);
   }
 
-  /// These settings without those that a rule can't have.
+  /// Returns these settings, reduced to what a rule supports: one result per file, no table of
+  /// parameters, and no options other than limits and priority.
   JobSettings forRule() {
     Program each = forEachFile().program;
     return new JobSettings(each, new JobOptions(options.limits(), false, options.priority()))

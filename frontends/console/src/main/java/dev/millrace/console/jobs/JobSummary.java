@@ -19,10 +19,11 @@ import dev.millrace.sql.Query;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-/// Describes a job's state for display.
+/// Describes a job's state for display in the console.
 ///
-/// @param analysis the state of the job's analysis, if known. It can differ from the job's state,
-///   because a job that can't read its recording still succeeds
+/// @param analysis the outcome of the analysis, if the job analyses a recording of vital signs and
+///   the outcome is known. It can differ from the job's state, because a job that can't read its
+///   recording still succeeds
 public record JobSummary(JobProgress progress, Optional<AnalysisOperations.State> analysis) {
   private static final int EXCERPT_CHARACTERS = 60;
 
@@ -138,7 +139,8 @@ public record JobSummary(JobProgress progress, Optional<AnalysisOperations.State
         : Math.min(99, progress.inputBytesDone() * 100 / total);
   }
 
-  /// Whether the job has failed and has kept its finished pieces.
+  /// Whether the job has failed but kept the results of its finished tasks, so that only the rest
+  /// needs to run again.
   public boolean canRetryFailed() {
     return job().canRetryFailed();
   }

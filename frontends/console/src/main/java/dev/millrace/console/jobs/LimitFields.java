@@ -30,7 +30,8 @@ public enum LimitFields {
   private final long scale;
   private final String expected;
 
-  /// @param scale the stored value that the number 1 stands for, or 0 for a size in bytes
+  /// @param scale the factor from the typed number to the stored value, such as 60,000 from minutes
+  ///   to milliseconds, or 0 for a size in bytes
   LimitFields(
       String field, String label, ToLongFunction<TaskLimits> value, long scale, String expected) {
     this.field = field;
@@ -104,7 +105,8 @@ public enum LimitFields {
     }
   }
 
-  /// Returns -1, which no limit accepts, if the text isn't a number.
+  /// Converts typed text to the stored value. Returns -1, which no limit accepts, if the text isn't
+  /// a number.
   private long amount(String typed) {
     if (scale == 0) {
       return ByteUnits.parse(typed);

@@ -9,9 +9,10 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
-/// Lays out the "Tasks by machine" chart. Each machine has a row, concurrent attempts get separate
-/// lanes, and time runs to the right. If a job has more than one page of attempts, the rows show
-/// only totals, so that the chart stays small.
+/// Lays out the "Tasks by machine" chart on a job's page. Each bar is one attempt to run a task.
+/// Each machine has a row, concurrent attempts get separate lanes, and time runs to the right. If a
+/// job has more than one page of attempts, the rows show only totals, so that the chart stays
+/// small.
 public final class PieceChart {
   private static final int LANE_PIXELS = 16;
   private static final int ROW_PIXELS = 192;
@@ -54,7 +55,7 @@ public final class PieceChart {
     this.spanMillis = Math.min(pastMillis + leftMillis, (long) (pastMillis / MIN_PAST));
   }
 
-  /// Whether single attempts are drawn.
+  /// Whether individual attempts are drawn, rather than only totals.
   public boolean detailed() {
     return history.totalAttempts() <= JobHistory.PAGE_ATTEMPTS;
   }
@@ -79,7 +80,8 @@ public final class PieceChart {
     return percent(presentMillis - beginMillis + millis);
   }
 
-  /// The width of the estimate's range, as a percentage.
+  /// Returns the width of the band between the shortest and longest estimate of the time left, as a
+  /// percentage.
   public String width(Remaining left) {
     long roomMillis = spanMillis - (presentMillis - beginMillis);
     return percent(Math.min(roomMillis, left.mostMillis()) - left.leastMillis());

@@ -17,7 +17,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// The part of the form that jobs and rules share: a program and its options. Used for one request.
+/// The part of the console's form that jobs and rules (automations) share: a program and its
+/// options. The program is a shell command or an instruction, which is a built-in or plug-in
+/// program. An instance is used for one request.
 ///
 /// The form always edits existing [JobSettings], which for a new job are the defaults. Only the
 /// fields that the user changed are applied to them, so an option without a field is never lost.
@@ -120,7 +122,8 @@ public final class ProgramForm {
     return StoredEnvironment.list(request, original.program().settings().environmentArchive());
   }
 
-  /// The names of the files that were shipped from the command line, and that the form keeps.
+  /// The names of the local scripts and tools that the original job was given with `--ship`. The
+  /// form keeps them unchanged.
   public List<String> shipped() {
     return original.program() instanceof Program.Executable command
         ? command.shipped().stream().map(Program.Shipped::name).toList()

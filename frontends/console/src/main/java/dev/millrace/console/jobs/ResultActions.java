@@ -39,8 +39,8 @@ public final class ResultActions {
     routes.post("/jobs/{id}/delete", ResultActions::delete);
   }
 
-  /// Downloads the result by reading it as a file, because only that counts as a download that
-  /// extends its retention.
+  /// Downloads the result through the file API, because only such a read counts as a download and
+  /// extends the result's retention.
   private static void download(ConsoleRequest request) {
     Explanation from = explain(request);
     new VersionResponse(request.exchange())

@@ -13,8 +13,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Asks before a job, a rule or an analysis stores results where they would be exposed, locked or
-/// expired, or would replace files. Used for one request.
+/// Shows a confirmation dialog before a job, a rule or an analysis stores results in a risky
+/// location: one where more users could read them, where they would be locked or would expire, or
+/// where they would replace files. An instance is used for one request.
 public final class ResultPreview {
   /// Where results will be stored.
   ///
@@ -50,7 +51,8 @@ public final class ResultPreview {
   private final List<ChangePreview.Section> lists = new ArrayList<>();
   private String note = "";
 
-  /// Create the preview before listing any file for it.
+  /// Call this before listing the affected files, because it records the cutoff: the catalog
+  /// position after which a file counts as changed since the preview.
   public ResultPreview(ConsoleRequest request) {
     this.request = request;
     this.preview = new ChangePreview(request);
@@ -84,8 +86,8 @@ public final class ResultPreview {
 
   /// Responds with the dialog if there is anything that the user hasn't confirmed.
   ///
-  /// @param button the action, such as “Start job”
-  /// @return true if it has responded, in which case the caller must change nothing
+  /// @param button the label of the confirmation button, such as “Start job”
+  /// @return true if the dialog was sent, in which case the caller must change nothing
   public boolean respondIfUnconfirmed(String button) {
     List<ChangePreview.Section> sections =
         Stream.concat(

@@ -34,15 +34,20 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// The page that creates or edits a rule. It starts from a folder, an earlier job or an existing
-/// rule, and shares its program fields with the job form. Used for one request.
+/// The console page that creates or edits a rule, which runs a program or an analysis automatically
+/// on the files in a folder. The form is filled in from a folder, an earlier job or an existing
+/// rule, and shares its program fields with the job form. For an analysis, a template describes how
+/// to read the recordings. An instance is used for one request.
 public final class RuleForm {
-  /// The value that selects an analysis. No instruction can have this name.
+  /// The value that selects an analysis in the list of programs. No built-in or plug-in program can
+  /// have this name.
   public static final String ANALYSE = "--analyse";
 
   private static final Duration MAX_QUIET = Duration.ofDays(7);
 
   private final ConsoleRequest request;
+
+  /// The rule being edited, or empty when a new rule is being created.
   private final Optional<RuleDefinition> present;
   private final Optional<Explanation> job;
   private final Optional<Location> input;
@@ -262,9 +267,10 @@ public final class RuleForm {
     }
   }
 
-  /// Previews what happens to a rule's results.
+  /// Asks the user to confirm if the rule's results would be exposed, locked or expired in its
+  /// output folder.
   ///
-  /// @return true if it has responded with a dialog
+  /// @return true if a dialog was sent, in which case the caller must change nothing
   static boolean respondIfUnconfirmed(ConsoleRequest request, RuleDefinition rule, String button) {
     var output = new Location(rule.outputBucket(), rule.outputFolder());
     KeyScope input = inputFolder(rule);

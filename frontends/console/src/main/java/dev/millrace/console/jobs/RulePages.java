@@ -22,7 +22,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// The pages that show rules, and the actions on them. [RuleForm] creates and edits rules.
+/// The console pages that show rules, and the actions on them. A rule runs a program automatically
+/// on the files in a folder, including those that arrive later. [RuleForm] creates and edits rules.
 public final class RulePages {
   /// The page of a rule.
   ///

@@ -108,8 +108,9 @@ public record RunCommandLine(String text, String caveat) {
     return words;
   }
 
-  /// Returns the options for a program's settings. Environments that were added with the home's
-  /// token are stored in a system bucket, and are referred to by name only.
+  /// Returns the options for a program's settings. Software environments that were added with the
+  /// node's own token, rather than by an account, are stored in a system bucket and are referred to
+  /// by name only.
   private static List<String> settings(ProgramSettings settings) {
     Stream<String> environment =
         settings.environmentArchive().stream()

@@ -32,7 +32,8 @@ public final class TerminalText {
     static final Cell BLANK = new Cell(" ", Style.PLAIN);
   }
 
-  /// In this order, the three bits of an index stand for red, green and blue.
+  /// The ANSI colours, in an order in which bits 0, 1 and 2 of the index stand for red, green and
+  /// blue.
   private static final List<String> COLOURS =
       List.of("black", "red", "green", "yellow", "blue", "magenta", "cyan", "white");
 
@@ -154,7 +155,9 @@ public final class TerminalText {
     }
   }
 
-  /// The basic colour nearest to an entry of the 256-colour palette, or to red, green and blue.
+  /// Returns the index of the nearest basic colour, or -1 for the palette's greys.
+  ///
+  /// @param colour either one index into the 256-colour palette, or red, green and blue values
   private static int nearest(List<Integer> colour) {
     int first = colour.getFirst();
     if (colour.size() == 1) {

@@ -22,7 +22,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 
-/// The page of a workflow run: a table of its steps, and the log of the selected one.
+/// Serves the console page of a workflow run: a table of its steps, and the log of the selected
+/// step. Each step is a job that an external workflow engine submitted under the run's name.
 public final class WorkflowPages {
   private static final int MAX_STEPS = 5000;
   private static final int PAGE_STEPS = 50;

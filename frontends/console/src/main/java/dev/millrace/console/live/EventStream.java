@@ -14,9 +14,10 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 
-/// Serves server-sent events at `/events`. The events carry only a digest for each topic, not the
-/// data itself, so one stream can serve all of a browser's tabs. Each tab fetches its own data when
-/// a digest changes. `stream.js` is the client.
+/// Tells open console pages when their data has changed, through server-sent events at `/events`.
+/// The events carry only a digest (hash) for each topic, namely the job list and the store's state,
+/// and not the data itself. One stream can therefore serve all of a browser's tabs, and each tab
+/// fetches its own data when a digest changes. `stream.js` is the client.
 ///
 /// | event | when |
 /// |---|---|
@@ -24,8 +25,8 @@ import java.util.concurrent.TimeUnit;
 /// | `ping` | after an idle period, so that both sides notice a broken connection |
 /// | `ended` | the session has ended. This is the last event |
 public final class EventStream {
-  /// How often the session and the digests are checked. Callers are cached for a second, so a
-  /// stream outlives its session by at most 1.4 s.
+  /// How often the session and the digests are checked. Authentication results are cached for a
+  /// second, so a stream outlives its session by at most 1.4 s.
   private static final Duration CHECK = Duration.ofMillis(400);
 
   private static final Duration PING = Duration.ofSeconds(10);
@@ -77,8 +78,8 @@ public final class EventStream {
       } while (!permit.replaced().await(CHECK.toMillis(), TimeUnit.MILLISECONDS)
           && !request.exchange().stopping());
     } catch (MillraceException e) {
-      // If the session merely can't be checked, the stream closes too, and the browser opens a new
-      // one.
+      // Report `ended` only if the session is no longer valid. After any other failure the stream
+      // just closes, and the browser opens a new one.
       if (e.code() == ErrorCode.UNAUTHENTICATED) {
         send(out, "ended", "{}");
       }

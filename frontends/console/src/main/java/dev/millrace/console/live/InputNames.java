@@ -19,7 +19,10 @@ public final class InputNames {
 
   private InputNames() {}
 
-  /// @param known the names from an earlier call, so that each job's inputs are read only once
+  /// Returns a description of each job's inputs. Jobs that no longer exist are left out.
+  ///
+  /// @param known the descriptions from an earlier call, so that each job's inputs are read only
+  ///   once
   static Map<JobId, String> of(Jobs source, List<JobProgress> jobs, Map<JobId, String> known) {
     Map<JobId, String> names = new HashMap<>();
     for (JobProgress progress : jobs) {

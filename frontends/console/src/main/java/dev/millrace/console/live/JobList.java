@@ -20,13 +20,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/// A snapshot of the jobs that a viewer can see.
+/// A snapshot of the jobs that a console user can see, for the pages that update themselves.
 ///
 /// @param jobs unfinished jobs followed by finished ones, each newest first. At most [#MAX_JOBS]
 /// @param inputs a description of each job's input files
-/// @param analyses the states of the analyses whose jobs have succeeded. Each is read only once
+/// @param analyses for each finished job, the state of the recording analysis that it produced, if
+///   any. Each state is read only once
 /// @param counts the counts of all jobs, including those that aren't listed
-/// @param listedNanos when the jobs were last listed
+/// @param listedNanos when the jobs were last listed in full
 public record JobList(
     List<JobProgress> jobs,
     Map<JobId, String> inputs,

@@ -11,8 +11,9 @@ import dev.millrace.model.task.JobHistory;
 import java.util.Optional;
 import java.util.function.Function;
 
-/// Provides the data for pages that update themselves, from shared snapshots that are at most one
-/// tick old. Thread-safe.
+/// Provides the data for console pages that update themselves: the job list, the store's state and
+/// job histories. The data comes from shared caches that are refreshed at most every two seconds
+/// (see [Snapshots]). Thread-safe.
 public final class LiveData {
   private final Clock clock;
   private final Snapshots<JobList> jobs;
@@ -30,7 +31,8 @@ public final class LiveData {
     return jobsSnapshot(request).await();
   }
 
-  /// Makes the next call list all jobs, because the viewer may have started or changed one.
+  /// Discards the viewer's cached job list, so that the next read lists all jobs again. The viewer
+  /// may have just started or changed a job.
   public void forgetJobs(ConsoleRequest request) {
     jobs.forget(request.caller(), "");
   }
@@ -58,9 +60,9 @@ public final class LiveData {
         .await();
   }
 
-  /// Returns the JSON data for an event, without waiting. It has a digest for each topic, or null
-  /// for a topic that can't be read. The result is empty while a topic is being read for the first
-  /// time.
+  /// Returns the JSON body of an [EventStream] event, without waiting. It holds a digest (hash) of
+  /// the job list and one of the store's state, with null in place of either if it can't be read.
+  /// The result is empty while either is being read for the first time.
   Optional<String> digests(ConsoleRequest request) {
     Snapshot<JobList> list = jobsSnapshot(request);
     Snapshot<StoreState> state = storeSnapshot(request);

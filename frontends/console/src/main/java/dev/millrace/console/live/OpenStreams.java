@@ -7,7 +7,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 
-/// Limits the number of open event streams on a gateway. Thread-safe.
+/// Limits the number of server-sent event streams that browsers have open to a gateway for live
+/// page updates. Thread-safe.
 final class OpenStreams {
   /// A quarter of the requests that a gateway can handle concurrently.
   static final int MAX_STREAMS = 64;

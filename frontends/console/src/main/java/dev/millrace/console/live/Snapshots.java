@@ -19,9 +19,10 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Caches values for live pages. Each value is read at most once per tick, however many pages show
-/// it, and only while some page is asking for it. It is read with a viewer's permissions, and
-/// shared only among that account's pages, or among administrators. Thread-safe.
+/// Caches the values shown on console pages that update themselves. Each value is read at most once
+/// per `TICK`, however many pages show it, and only while some page is asking for it. It is read
+/// with a viewer's permissions, and shared only among that account's pages, or among
+/// administrators. Thread-safe.
 ///
 /// Each read runs on its own thread, so that an unresponsive node doesn't stall any event stream.
 final class Snapshots<V> {

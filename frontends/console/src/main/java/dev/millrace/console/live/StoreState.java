@@ -20,14 +20,16 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// A snapshot of the store's state, limited to what a viewer may see. Non-administrators get only
-/// the first three components.
+/// A snapshot of the store's health, backups and machines, for console pages that update
+/// themselves. It is limited to what the viewer may see: non-administrators get only the first
+/// three components.
 ///
 /// @param singleCopyBuckets the viewer's buckets that keep only one copy of each file
 /// @param backup the time of the last successful backup, which is read only if the store is on a
 ///   single machine
 /// @param cluster the cluster's status, or empty on a standalone node
-/// @param ledger the redundancy ledger of the cluster or standalone node
+/// @param ledger the counts of file versions that are lost, at risk or below their target number of
+///   copies
 /// @param samples the stored sizes over the last few seconds, oldest first
 public record StoreState(
     Health health,
@@ -78,7 +80,8 @@ public record StoreState(
         health, singleCopy, backup, cluster, Optional.of(ledger), machines, samples);
   }
 
-  /// The time of the backup that would be used after a disk failure, or else of the newest one.
+  /// Returns the time of the last backup that is known to be on a separate disk. If there is no
+  /// such backup, returns the time of the newest one.
   public Optional<Long> backupMillis() {
     return backup.separateMillis().or(backup::timeMillis);
   }

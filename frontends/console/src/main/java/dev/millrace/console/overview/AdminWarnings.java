@@ -6,8 +6,8 @@ import dev.millrace.model.cluster.Problem;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Collects the warnings for administrators: problems that the ledger reports, and disks that are
-/// nearly full.
+/// Collects the Overview page's warnings for administrators: problems from the store's redundancy
+/// report (the ledger), and disks that are nearly full.
 final class AdminWarnings {
   private static final int NEARLY_FULL_PERCENT = 95;
 
@@ -17,8 +17,8 @@ final class AdminWarnings {
     List<Problem> all = new ArrayList<>();
     state.ledger().stream()
         .flatMap(ledger -> ledger.problems().stream())
-        // On a standalone node, skip reminders: the page already explains that there is only one
-        // copy.
+        // On a standalone node, skip non-urgent problems (reminders): the page already explains
+        // that there is only one copy.
         .filter(it -> state.cluster().isPresent() || !it.reminder())
         .forEach(it -> all.add(new Problem(state.named(it.what()), it.remedy(), it.reminder())));
     for (Machine machine : state.machines()) {

@@ -19,7 +19,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// The Overview's list of items that need attention.
+/// The Overview page's list of items that need attention, such as medical recordings whose analysis
+/// needs review, failed jobs and newly shared files. Each item has a topic, which is its category.
 ///
 /// @param items the items, or empty if they can't be read
 public record AttentionPanel(Optional<Items> items) {
@@ -55,6 +56,8 @@ public record AttentionPanel(Optional<Items> items) {
     }
   }
 
+  /// Whether the item is about a recording. This relies on the order of `Topic`, in which the
+  /// recording topics come first and end with `NOT_JUDGED`.
   private static boolean isRecording(Item item) {
     return item.topic().compareTo(Topic.NOT_JUDGED) <= 0;
   }

@@ -9,11 +9,12 @@ import dev.millrace.model.cluster.Redundancy;
 import java.util.List;
 import java.util.Optional;
 
-/// The Overview's verdict on whether the files are safe. It calls them safe only if they would
-/// survive the loss of a machine.
+/// The headline of the console's Overview page, which says whether the files are safe. It calls
+/// them safe only if they would survive the loss of a machine.
 ///
-/// @param tone `ok`, `plain`, `warn` or `bad`
+/// @param tone the style of the headline: `ok`, `plain`, `warn` or `bad`
 /// @param rest the second half of the sentence, which is shown with less emphasis
+/// @param detail an explanation that accompanies the headline
 public record DataSafetyStatus(String tone, String sentence, String rest, String detail) {
   private static final int NAMED_BUCKETS = 3;
 

@@ -15,7 +15,8 @@ import dev.millrace.model.cluster.Problem;
 import java.util.List;
 import java.util.Optional;
 
-/// The page at `/`.
+/// Serves the Overview, the console's start page at `/`. It shows whether the files are safe, what
+/// needs attention, and the state of machines and jobs.
 public final class OverviewPage {
   /// The part of the Overview that updates itself.
   ///

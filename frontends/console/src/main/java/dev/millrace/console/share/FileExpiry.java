@@ -16,8 +16,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// A warning that a shared file will expire before its link does.
+/// A warning that a shared file will expire before its share link does.
 ///
+/// @param millis the time at which the first of the link's files expires
 /// @param keepMillis the time to which the file's retention can be extended: the link's expiry, or
 ///   a year from now if the link has none
 /// @param byLifecycle whether a lifecycle rule sets the expiry, in which case it can't be postponed
@@ -25,8 +26,8 @@ public record FileExpiry(Link link, long millis, long keepMillis, boolean byLife
   private static final Comparator<RetentionOperations.Why> EARLIEST =
       Comparator.comparingLong(why -> why.keptUntilMillis().orElse(Long.MAX_VALUE));
 
-  /// Differences below this are ignored, because a link and a result that both last seven days
-  /// expire moments apart.
+  /// A file that expires less than this long before its link causes no warning. Otherwise a link
+  /// and a job result that both last seven days would cause one, because they expire moments apart.
   private static final Duration TOLERANCE = Duration.ofHours(1);
 
   /// The maximum number of files that are checked in a link with several files.
@@ -62,6 +63,7 @@ public record FileExpiry(Link link, long millis, long keepMillis, boolean byLife
             new RetentionOperations.OfVersion(it.bucket(), new ObjectKey(it.path()), it.version()));
   }
 
+  /// Returns the file's retention details if it expires before the link does, and otherwise empty.
   private static Optional<RetentionOperations.Why> earlyEnd(
       ConsoleRequest request, Link link, RetentionOperations.OfVersion file) {
     // The call fails when the file was deleted a moment ago.

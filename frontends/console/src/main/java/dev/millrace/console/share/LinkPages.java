@@ -50,7 +50,8 @@ public final class LinkPages {
     return request.call(LinkOperations.GET_LINK, new LinkId(request.path("id")));
   }
 
-  /// Revokes a link, or removes only the item in the parameter `item`.
+  /// Revokes a link. If the query has the parameter `item`, removes only that file or folder from
+  /// the link.
   private static void revoke(ConsoleRequest request) {
     Optional<String> item = request.query().optional("item");
     if (item.isEmpty()) {

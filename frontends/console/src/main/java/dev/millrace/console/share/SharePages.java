@@ -94,6 +94,8 @@ public final class SharePages {
     }
   }
 
+  /// Responds with the link's web page, a ZIP of a folder, or a file's contents. If the query has
+  /// `plan`, responds instead with a JSON [LinkPlan] that tells a client how to download the file.
   private void get() {
     OpenLink link = open(basicPassword());
     String path = request.query().text("path");
@@ -148,6 +150,8 @@ public final class SharePages {
     return link.sharedByFullName().or(link.about()::sharedBy).orElse("Someone");
   }
 
+  /// Stores a file through an upload link. If the query has `room`, only checks that the link can
+  /// accept that many bytes.
   private void upload(String name) {
     PublicLinks.Inbox inbox =
         open(basicPassword())
@@ -192,6 +196,8 @@ public final class SharePages {
     link.zip(path, writer -> exchange.respond(200, headers, OptionalLong.empty(), writer::accept));
   }
 
+  /// Checks the submitted password, and sets a cookie with a temporary token that replaces the
+  /// password in later requests.
   private void unlock() {
     String pass = open(Optional.of(request.form().text("password"))).pass();
     if (!pass.isEmpty()) {

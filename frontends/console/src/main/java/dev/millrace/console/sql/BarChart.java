@@ -6,8 +6,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/// A bar chart of one numeric column, labelled by the result's first column. Positions are
-/// percentages of the width.
+/// A bar chart of one numeric column of a SQL result, labelled by the result's first column. Each
+/// bar's start and width are percentages of the chart's width.
 public record BarChart(String title, List<Bar> bars) {
   private static final int MAX_BARS = 60;
 

@@ -12,9 +12,11 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.stream.IntStream;
 
-/// A line chart of one numeric column over time, with a line for each group. All lines share both
-/// axes.
+/// A line chart of one numeric column of a SQL result over time. Rows with the same values in the
+/// label columns, such as a patient's name, form a group, and each group gets a line. All lines
+/// share both axes.
 ///
+/// @param least the label of the lowest value; `most` is that of the highest
 /// @param first the label of the earliest time; `last` is that of the latest
 public record LineChart(
     String title, List<Line> lines, String least, String most, String first, String last) {

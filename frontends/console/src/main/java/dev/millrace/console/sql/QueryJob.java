@@ -25,7 +25,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
-/// A query's job, together with its result table once that is ready.
+/// The job that runs a SQL query from the console, together with its result table once that is
+/// ready.
 ///
 /// @param table the result, or empty if it isn't ready, has expired or is too large to show
 public record QueryJob(JobSummary summary, Query query, Optional<ResultTable> table) {
@@ -95,7 +96,7 @@ public record QueryJob(JobSummary summary, Query query, Optional<ResultTable> ta
         : Optional.empty();
   }
 
-  /// Whether the table shows a number with fewer digits than it has.
+  /// Whether any number in the table is rounded for display.
   public boolean rounds() {
     return table.stream()
         .anyMatch(shown ->

@@ -5,7 +5,7 @@ import java.math.BigDecimal;
 import java.math.MathContext;
 import java.math.RoundingMode;
 
-/// Rounds the decimal numbers in a query result for display. Pure.
+/// Rounds the decimal numbers in a query result for display.
 public final class Rounding {
   private static final int DECIMALS = 3;
 

@@ -31,9 +31,13 @@ public final class SqlPages {
       new JobOptions(Query.USUAL_LIMITS, false, Priority.NORMAL);
   private static final int MAX_CHOSEN = 4;
 
+  /// The contents of the SQL page.
+  ///
+  /// @param answers the user's answers, one per line, to the questions that a query asks when its
+  ///   input is ambiguous, such as which type a column has
   public record View(String sql, String answers, Optional<QueryJob> job, Picker picker) {}
 
-  /// The query that describes a file or a folder.
+  /// A `describe` query that lists the columns of a selected file or folder.
   public record Columns(QueryJob job) {
     public String table() {
       return job.query().text().tables().stream().findFirst().map(StoredName::text).orElse("");
@@ -44,7 +48,7 @@ public final class SqlPages {
     }
   }
 
-  /// The files and folders that the person has chosen.
+  /// The column lists of the files and folders that the user has selected.
   public record SelectedTables(List<Columns> tables) {}
 
   private SqlPages() {}
@@ -63,7 +67,8 @@ public final class SqlPages {
     routes.get("/live/sql/{id}/preview", request -> request.fragment("sql/preview", job(request)));
   }
 
-  /// The form with a query over this file, if it is a table.
+  /// Returns the URL of the SQL page with a query over this file filled in, or empty if the file's
+  /// extension isn't that of a table format.
   public static Optional<String> urlFor(ObjectRef file) {
     String table = "(?is).*\\.(?:parquet|xlsx|(?:csv|tsv|jsonl|ndjson)(?:\\.gz|\\.zst|\\.bz2)?)";
     return file.key().value().matches(table)

@@ -28,7 +28,8 @@ record TimeSeries(
   private static final Pattern TIME_UNIT =
       Pattern.compile("(?i)(.*_)?(year|month|week|day|hour|minute)(\\(.*)?");
 
-  /// Returns empty if the result has no times, or if no columns tell its simultaneous rows apart.
+  /// Finds the result's time column and splits the rows into groups. Returns empty if there is no
+  /// time column, or if rows with the same time can't be told apart by other columns.
   static Optional<TimeSeries> of(ResultTable table) {
     List<Column> columns = table.columns();
     return IntStream.range(0, columns.size())
@@ -43,8 +44,9 @@ record TimeSeries(
         .flatMap(time -> of(table, time));
   }
 
-  /// Tries the columns that aren't numbers as labels, and then adds integer columns such as a bed
-  /// number. The last column of numbers is never a label, because it holds the values.
+  /// Chooses the label columns, adding one at a time until no group has two rows with the same
+  /// time. Non-numeric columns are tried first, and then integer columns such as a bed number. The
+  /// last numeric column is never a label, because it holds the values.
   private static Optional<TimeSeries> of(ResultTable table, int time) {
     List<Column> columns = table.columns();
     int values =
@@ -63,7 +65,8 @@ record TimeSeries(
 
     Optional<TimeSeries> single = split(table, time, List.of());
     if (single.isPresent()) {
-      // Groups may have been measured on different days, so that no time occurs twice.
+      // No time occurs twice, but there may still be groups that were measured on different days.
+      // Split by the first text column if that gives every group several rows.
       return split(table, time, candidates.subList(0, Math.min(1, texts)))
           .filter(it -> it.groups.values().stream().allMatch(rows -> rows.size() > 1))
           .or(() -> single);

@@ -5,7 +5,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// Describes the JSON of nodes, disks, checks and failures.
+/// Describes the JSON of nodes, disks, health checks and failures for the OpenAPI document. These
+/// records are never instantiated: `JsonSchemas` derives a schema from each, in which every
+/// component is a JSON field.
 public final class AdminSchemas {
   public record Failure(
       int code, String name, String message, Optional<Map<String, String>> details) {}

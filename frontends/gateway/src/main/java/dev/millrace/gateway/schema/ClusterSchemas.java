@@ -10,7 +10,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// Describes the JSON of a cluster, its tokens and its client keys.
+/// Describes the JSON of a cluster's status, join tokens and client keys for the OpenAPI document.
+/// These records are never instantiated: `JsonSchemas` derives a schema from each, in which every
+/// component is a JSON field.
 public final class ClusterSchemas {
   public record Status(
       List<Node> nodes, List<Master> masters, Redundancy redundancy, List<Problem> problems) {}
@@ -47,6 +49,7 @@ public final class ClusterSchemas {
 
   record ClientUsage(List<ForeignWorker> workers, long refusals) {}
 
+  /// An external worker program that is connected through a gateway.
   record ForeignWorker(String id, String program, int version, boolean busy) {}
 
   record Equipment(

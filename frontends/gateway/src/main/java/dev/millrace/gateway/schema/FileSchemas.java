@@ -6,7 +6,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// Describes the JSON of buckets, listings, versions and plans.
+/// Describes the JSON of buckets, listings, versions and plans for the OpenAPI document. A plan
+/// lets a client read or write a file's chunks directly on the storage nodes. These records are
+/// never instantiated: `JsonSchemas` derives a schema from each, in which every component is a JSON
+/// field.
 public final class FileSchemas {
   public record Bucket(
       long id,

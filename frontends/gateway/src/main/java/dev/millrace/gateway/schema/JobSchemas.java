@@ -16,7 +16,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// Describes the JSON of jobs, their programs and their attempts.
+/// Describes the JSON of jobs, their programs and their task attempts for the OpenAPI document.
+/// These records are never instantiated: `JsonSchemas` derives a schema from each, in which every
+/// component is a JSON field. A piece is the part of a job's input that one task processes, and a
+/// step is a workflow container that runs as a job.
 public final class JobSchemas {
   public record NewJob(
       Either<Instruction, Either<Command, NewStep>> program,

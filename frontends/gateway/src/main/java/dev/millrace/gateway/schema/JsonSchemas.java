@@ -30,7 +30,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Derives JSON schemas (draft 2020-12) from records. Not thread-safe.
 public final class JsonSchemas {
-  /// The enums that the codecs write in capitals. They write all others in lower case.
+  /// The enums that the API's hand-written JSON codecs write in upper case. They write all others
+  /// in lower case.
   private static final Set<Class<?>> IN_CAPITALS =
       Set.of(
           JobState.class,
@@ -67,12 +68,14 @@ public final class JsonSchemas {
     this.generator = new SchemaGenerator(config.build());
   }
 
-  /// Returns a generator for the records of operations, which [RecordJson] reads and writes.
+  /// Returns a generator for the request and response records of an `Operation`, which [RecordJson]
+  /// reads and writes.
   public static JsonSchemas forOperations() {
     return new JsonSchemas(type -> type.isPrimitive() || MAY_BE_EMPTY.contains(type), Set.of());
   }
 
-  /// Returns a generator for the records of this package.
+  /// Returns a generator for the records of this package, which describe the JSON of the API's
+  /// hand-written codecs.
   public static JsonSchemas forCodecs() {
     return new JsonSchemas(Optional.class::equals, IN_CAPITALS);
   }

@@ -7,6 +7,8 @@ import java.util.Optional;
 /// parse the request.
 ///
 /// @param parameters an array of positional parameters, or an object of named parameters
+/// @param answers settings for reading ambiguous values, such as `dates=day-first`
+/// @param fresh whether to recompute the result instead of reusing an earlier one
 public record SqlRequest(
     String query,
     Optional<Object> parameters,

@@ -23,7 +23,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// Reads access control lists from headers and XML, and writes them.
+/// Handles the S3 operations that get and set the access control list (ACL) of a bucket or an
+/// object, and parses the ACL headers of requests that create one.
 public final class Acls {
   private static final int MAX_ENTRIES = 25;
   private static final int XML_BYTES = 64 << 10;
@@ -61,6 +62,8 @@ public final class Acls {
     return acl.map(Acl::text).orElse("");
   }
 
+  /// Returns the ACL in the request's headers. Empty if there is none, or if ACLs are ignored for
+  /// this request.
   private static Optional<Acl> effectiveAcl(S3Call call, Grantee owner, Grantee bucketOwner) {
     boolean asked = call.request().headers().keySet().stream().anyMatch(Acls::isHeader);
     return asked && !call.access().ignoresAcls()
@@ -68,6 +71,8 @@ public final class Acls {
         : Optional.empty();
   }
 
+  /// Rejects an ACL that can't be set. In the MinIO dialect, a compatibility mode in which
+  /// permissions follow MinIO's rules, an ACL can't grant access to anyone but the owner.
   private static void checkChange(S3Call call, Acl acl) {
     if (acl.grantsToOthers() && call.access().ignoresAcls()) {
       throw S3Error.NOT_IMPLEMENTED.exception(
@@ -76,7 +81,10 @@ public final class Acls {
     call.access().checkAcl(acl);
   }
 
-  /// Returns the ACL of a new multipart upload, which always names the account that started it.
+  /// Returns the ACL of a new multipart upload, which always records the account that started the
+  /// upload as its owner.
+  ///
+  /// @param asked the requested ACL in its stored form, or an empty string if none was requested
   public static String ofNewUpload(S3Call call, String asked) {
     return asked.isEmpty() ? Acl.ofOwner(Grantee.of(call.caller())).text() : asked;
   }

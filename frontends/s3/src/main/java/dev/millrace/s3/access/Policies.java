@@ -15,7 +15,8 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
-/// Sets and shows the policy of a bucket, and its public access block.
+/// Handles the S3 operations that get, set and delete a bucket's policy and its public access
+/// block.
 public final class Policies {
   private static final int POLICY_BYTES = 20 << 10;
   private static final String BLOCK = "PublicAccessBlockConfiguration";

@@ -61,8 +61,9 @@ public final class AdminApi {
     this.startNanos = clock.nanoTime();
   }
 
-  /// Returns whether a request is an admin call. Only the path is checked. Otherwise, under a host
-  /// name that addresses a bucket, the call would be stored as an object.
+  /// Returns whether a request is an admin call. The host name is deliberately ignored: if it
+  /// addresses a bucket (`BUCKET.example.com`), the call would otherwise be stored as an object in
+  /// that bucket.
   public static boolean isFor(S3Request request) {
     return PATH.matcher(request.rawPath()).matches();
   }

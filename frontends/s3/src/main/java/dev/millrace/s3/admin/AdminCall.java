@@ -28,10 +28,11 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/// One call to the admin API. Accounts and groups are identified by their MinIO names, if they have
-/// any.
+/// One request to MinIO's admin API (`mc admin`), with helpers for its handlers. An account or a
+/// group that came from MinIO may have had to be given a different name in Millrace. This API still
+/// identifies it by its original MinIO name.
 ///
-/// @param secret the secret of the caller's access key
+/// @param secret the secret of the caller's access key, which encrypts request and response bodies
 record AdminCall(
     Millrace millrace,
     Caller caller,
@@ -97,7 +98,11 @@ record AdminCall(
         run(AccountOperations.LIST_GROUPS, Operation.NONE).groups(), Group::name, names().groups());
   }
 
-  /// Indexes accounts or groups by name. A MinIO name hides an identical Millrace name.
+  /// Indexes accounts or groups by their MinIO name, or by their Millrace name if they have no
+  /// MinIO name. If one entry's MinIO name equals another entry's Millrace name, the MinIO name
+  /// wins.
+  ///
+  /// @param ofMinio maps MinIO names to Millrace names
   private static <T> Map<String, T> byName(
       List<T> all, Function<T, String> name, Map<String, String> ofMinio) {
     Map<String, T> own = all.stream().collect(Collectors.toMap(name, it -> it));

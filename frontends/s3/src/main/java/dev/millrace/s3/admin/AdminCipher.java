@@ -21,15 +21,17 @@ import javax.crypto.spec.SecretKeySpec;
 import org.bouncycastle.crypto.generators.Argon2BytesGenerator;
 import org.bouncycastle.crypto.params.Argon2Parameters;
 
-/// The encryption of the bodies of MinIO's administration API, under the secret of the caller's
-/// key.
+/// Encrypts and decrypts the request and response bodies of MinIO's admin API, with a key derived
+/// from the secret of the caller's access key. Sizes in this layout are in bytes:
 ///
 /// ```
 /// salt (32) | algorithm (1) | nonce (8) | fragments: up to 16 KiB, and a tag (16)
 /// ```
 ///
-/// A fragment's nonce ends with its number, from 1 and little-endian. Its associated data is a byte
-/// that marks the last fragment, and the tag of an empty fragment with the number 0. Thread-safe.
+/// Fragments are numbered from 1. Each fragment's nonce is the header's nonce followed by the
+/// fragment's number, in little-endian order. Its associated data has two parts: a byte that says
+/// whether this is the last fragment, and the authentication tag of an empty fragment with the
+/// number 0. Thread-safe.
 final class AdminCipher {
   private static final int SALT_BYTES = 32;
   private static final int NONCE_BYTES = 8;
@@ -121,8 +123,8 @@ final class AdminCipher {
     };
   }
 
-  /// Derives a key with Argon2. That takes a quarter of the smallest heap, so only one derivation
-  /// runs at a time, and only if there is enough free memory.
+  /// Derives a key with Argon2. A derivation needs 64 MiB, a quarter of a node's smallest heap, so
+  /// only one runs at a time, and only if there is enough free memory.
   private synchronized byte[] argon2(String secret, byte[] salt) {
     if (!hasRoom()) {
       System.gc(); // house: garbage counts as used, and a lack of memory ends the node.

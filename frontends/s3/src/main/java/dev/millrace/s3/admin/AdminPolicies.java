@@ -56,7 +56,7 @@ record AdminPolicies(AdminCall call) {
     return all;
   }
 
-  /// Attaches or detaches policies. Repeating it changes nothing.
+  /// Attaches policies to an account or a group, or detaches them. Idempotent.
   Response associate(boolean attach) {
     JsonNode request = call.decrypted();
     String group = request.path("group").asText("");
@@ -67,8 +67,8 @@ record AdminPolicies(AdminCall call) {
     return new Response(204, Map.of(), new byte[0]);
   }
 
-  /// Replaces the attached policies with exactly these, as `mc admin policy set` does in older
-  /// releases.
+  /// Replaces the policies attached to an account or a group with those in the request, as `mc
+  /// admin policy set` does in older MinIO releases.
   Response replace() {
     Holder holder = holder(call.parameter("userOrGroup"), call.parameter("isGroup").equals("true"));
     List<String> names =

@@ -32,7 +32,8 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Implements `mc admin user`, `group` and `user svcacct`.
+/// Implements MinIO's `mc admin user`, `mc admin group` and `mc admin user svcacct` commands. A
+/// MinIO service account is an additional access key of a Millrace account.
 record AdminUsers(AdminCall call) {
   private static final String ENABLED = "enabled";
 
@@ -204,14 +205,17 @@ record AdminUsers(AdminCall call) {
     return Instant.ofEpochMilli(endMillis.orElse(0L)).toString();
   }
 
+  /// Returns the name of the account that owns a service account. An empty name, or the caller's
+  /// own access key, means the caller.
   private String parent(String name) {
     return name.isEmpty() || name.equals(call.caller().credential())
         ? call.caller().name()
         : call.user(name).name();
   }
 
-  /// Returns the access keys of the caller and the users, except for the keys that represent a user
-  /// itself.
+  /// Returns the access keys that MinIO would call service accounts. These are the keys of the
+  /// caller and of all non-administrators, except the key that signed this request and any key
+  /// whose id is a user's name, which is that user's main credential.
   private Stream<AccessKey> serviceAccounts() {
     Map<String, User> users = call.users();
     Set<String> parents = users.values().stream().map(User::name).collect(Collectors.toSet());
@@ -231,7 +235,7 @@ record AdminUsers(AdminCall call) {
   }
 
   Response keys() {
-    // The Java client fails if an entry has any other field.
+    // MinIO's Java client fails if an entry has any field besides `accessKey` and `expiration`.
     boolean brief = call.request().header("user-agent").orElse("").contains("minio-java");
     String parent = parent(call.request().parameter("user").orElse(""));
     return call.encrypted(

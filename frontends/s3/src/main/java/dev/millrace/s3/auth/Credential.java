@@ -2,7 +2,8 @@ package dev.millrace.s3.auth;
 
 import dev.millrace.s3client.protocol.S3Error;
 
-/// The access key that signs, and the scope of its signature. Any region is accepted.
+/// The `Credential` field of an AWS Signature Version 4: the access key that signed the request,
+/// and the scope of the signature. Any region is accepted.
 ///
 /// @param scope `DAY/REGION/SERVICE/aws4_request`
 record Credential(String accessKey, String scope) {

@@ -23,11 +23,11 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// A request body that is decoded and verified as it is read: its length, its chunk signatures, its
-/// SHA-256, its `Content-MD5` and its checksum. An invalid body never reaches its end, because the
-/// read that would return its last byte or end-of-stream fails instead. A commit after the end
-/// therefore stores only verified data. A client that expects `100 Continue` gets it on the first
-/// read. Not thread-safe.
+/// An S3 request body that is decoded and verified as it is read: its length, its chunk signatures,
+/// its SHA-256, its `Content-MD5` and its checksum. An invalid body can never be read to its end,
+/// because the read that would return its last byte or end-of-stream fails instead. A handler that
+/// commits only after reading the whole body therefore stores only verified data. A client that
+/// expects `100 Continue` gets it on the first read. Not thread-safe.
 public final class Payload extends BlockInput {
   private static final int MD5_BYTES = 16;
   private static final Pattern SHA256 = Pattern.compile("[0-9a-fA-F]{64}");
@@ -151,8 +151,8 @@ public final class Payload extends BlockInput {
     return length;
   }
 
-  /// Hands the check of `Content-MD5` to a caller that computes the MD5 anyway. Call it before the
-  /// first read.
+  /// Returns the `Content-MD5` value and stops verifying it here. This is for a caller that
+  /// computes the MD5 anyway, and must then verify it itself. Call this before the first read.
   public Optional<Bytes> takeMd5() {
     Optional<Bytes> taken = md5.map(Bytes::copyOf);
     md5 = Optional.empty();

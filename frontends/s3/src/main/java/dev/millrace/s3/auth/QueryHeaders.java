@@ -13,7 +13,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/// The headers that a presigned URL carries in its query.
+/// Treats the query parameters of a presigned S3 URL as request headers. A presigned URL can carry
+/// headers such as `x-amz-acl` or `content-type` in its query string.
 public final class QueryHeaders {
   private static final Set<String> CHECKS = Set.of("content-md5", "if-match", "if-none-match");
 
@@ -25,8 +26,9 @@ public final class QueryHeaders {
     return S3Attributes.HEADERS.contains(name) || CHECKS.contains(name);
   }
 
-  /// Returns the request with these query parameters added to its headers. As in MinIO, a content
-  /// header in the request overrides the one in the URL. Any other header must agree with the URL.
+  /// Returns the request with its header-like query parameters added to its headers. As in MinIO, a
+  /// content header in the request overrides the one in the URL. Any other header must agree with
+  /// the URL.
   public static S3Request merge(S3Request request) {
     if (request.parameters().isEmpty()) {
       return request;

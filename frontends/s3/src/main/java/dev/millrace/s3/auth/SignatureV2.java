@@ -55,7 +55,8 @@ final class SignatureV2 {
     verifyRequest(request, expires, secret, request.parameter("Signature").orElse(""));
   }
 
-  /// Verifies the signature of an `Authorization` header. The caller checks [#millis].
+  /// Verifies the signature of an `Authorization` header. The caller must check that the request
+  /// time (`millis`) is recent.
   static void verifyHeader(S3Request request, String secret, String signature) {
     String date = request.header("x-amz-date").isPresent() ? "" : request.header("date").orElse("");
     verifyRequest(request, date, secret, signature);
@@ -108,7 +109,8 @@ final class SignatureV2 {
         .parameters()
         .forEach((name, value) -> {
           if (signed(name)) {
-            // Values are signed unencoded, so one value could absorb the next parameter.
+            // Values are signed without encoding, so a value that contains `&versionId=1` would
+            // have the same signature as a separate `versionId` parameter. Reject such values.
             if (Stream.of(value.split("&", -1))
                 .skip(1)
                 .anyMatch(it -> signed(it.split("=", 2)[0]))) {

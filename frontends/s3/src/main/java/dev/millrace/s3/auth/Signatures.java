@@ -25,8 +25,9 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 
-/// Authenticates requests by verifying their signatures. A request counts as anonymous only if it
-/// has no trace of a signature. Thread-safe.
+/// Authenticates S3 requests by verifying their AWS signatures. Version 4 is handled here, and
+/// Version 2 in `SignatureV2`. A request counts as anonymous only if it has no trace of a
+/// signature. Thread-safe.
 public final class Signatures {
   static final String SIGNATURE = "X-Amz-Signature";
   public static final String SESSION_TOKEN = "x-amz-security-token";

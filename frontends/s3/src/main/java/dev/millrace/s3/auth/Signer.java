@@ -62,8 +62,8 @@ public final class Signer {
     return key.secret();
   }
 
-  /// Looks up the caller again, with the permissions that its key has now. A later key with the
-  /// same id isn't accepted.
+  /// Looks up the caller again, with the permissions that its access key has now. Fails if the key
+  /// has since been replaced by one with the same id and a different secret.
   public Caller present(S3Access access) {
     S3Access.Key present = access.key(caller().credential(), caller().address());
     if (!present.secret().equals(key.secret())) {
@@ -72,7 +72,8 @@ public final class Signer {
     return present.caller();
   }
 
-  /// Refuses a request unless it has exactly the session token of its key, which may be none.
+  /// Rejects a request whose session token differs from its access key's. If the key has no session
+  /// token, the request must not have one either.
   public void requireSessionToken(Optional<String> token) {
     if (!MessageDigest.isEqual(
         token.orElse("").getBytes(UTF_8), key.sessionToken().getBytes(UTF_8))) {

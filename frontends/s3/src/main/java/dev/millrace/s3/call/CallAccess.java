@@ -13,8 +13,9 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
-/// The part of [S3Access] that a handler may use. It exposes only the policy, ACL and CORS rules of
-/// the request's bucket, and allows changes only to the part that the permitted action covers.
+/// The part of [S3Access] that an S3 request handler may use. It exposes only the policy, ACL, CORS
+/// rules and events of the request's bucket. A handler can change only what the request's permitted
+/// action covers: for example, `PutBucketAcl` can change the ACL but not the policy.
 public final class CallAccess {
   private final S3Access access;
   private final S3Call call;
@@ -50,7 +51,8 @@ public final class CallAccess {
     return access.access(call.bucket());
   }
 
-  /// Changes the rules, as [S3Access#change] does.
+  /// Changes the bucket's access rules, as [S3Access#change] does. Fails with `AccessDenied` if the
+  /// change affects anything that the permitted action doesn't cover.
   public void change(String auditAction, UnaryOperator<BucketAccess> change) {
     S3Action permitted = call.permittedAction();
     access.change(
@@ -86,7 +88,8 @@ public final class CallAccess {
     events(S3Action.PUT_BUCKET_NOTIFICATION).configure(call.caller(), call.bucket(), notifications);
   }
 
-  /// Opens a watch. Only the events of [#listedKeys] may be shown.
+  /// Subscribes to the bucket's events. The handler must send the client only the events whose keys
+  /// match [#listedKeys].
   public BucketEvents.Watch watch(EventFilter filter) {
     return events(S3Action.LISTEN_BUCKET_NOTIFICATION).watch(call.caller(), call.bucket(), filter);
   }
@@ -121,7 +124,8 @@ public final class CallAccess {
     return access.hasMinioDialect(call.bucket());
   }
 
-  /// Whether removing the request's object leaves no version of it, and no key below it.
+  /// Whether deleting the request's object would leave nothing behind: no other version of it, and
+  /// no key that has its key as a folder prefix.
   public boolean isPlainObject() {
     var _ = call.permittedAction();
     return access.isPlainObject(call.bucket(), call.key().value());

@@ -32,17 +32,18 @@ import java.util.OptionalLong;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// One authenticated request, as its handler sees it. The guard has already allowed the operation's
-/// action on the request's bucket and key. A handler that needs anything more must first call
-/// [#permit] or [#copySource], because [#millrace] rejects everything else. Not thread-safe. See
-/// decision 63.
+/// One authenticated S3 request, as its handler sees it. Before the handler runs, the guard (the
+/// permission check behind `S3Access`) has allowed the operation's action on the request's bucket
+/// and key. The handler reaches the store through [#millrace], which rejects every action that
+/// hasn't been allowed. A handler that needs another action must therefore first call [#permit] or
+/// [#copySource]. Not thread-safe. See decision 63.
 public final class S3Call {
   /// The size limit for XML bodies, which is enough for 10,000 parts or 1,000 keys of the maximum
   /// length.
   private static final int XML_BYTES = 4 << 20;
 
-  /// The size limit for an anonymous caller whom the guard hasn't allowed anything yet. Anyone
-  /// could fill all connections with such requests.
+  /// The XML size limit for an anonymous caller who hasn't been allowed any action yet. It is lower
+  /// because anyone could fill all connections with such requests.
   private static final int ANONYMOUS_XML_BYTES = 64 << 10;
 
   private static final byte[] EMPTY = {};
@@ -88,7 +89,7 @@ public final class S3Call {
     this.responseHeaders = responseHeaders;
   }
 
-  /// Returns this node's time, which other cluster members may correct.
+  /// Returns the current time by this node's clock, which other cluster members may correct.
   public long nowMillis() {
     return clock.currentMillis();
   }
@@ -192,7 +193,8 @@ public final class S3Call {
     this.action = Optional.of(action);
   }
 
-  /// Returns the action that [#begin] had permitted, or fails with `AccessDenied` if there is none.
+  /// Returns the operation's main action, as allowed by `begin`, or fails with `AccessDenied` if it
+  /// hasn't been allowed.
   S3Action permittedAction() {
     return action.orElseThrow(S3Error.ACCESS_DENIED::exception);
   }
@@ -296,7 +298,8 @@ public final class S3Call {
             .orElseGet(() -> new Response(status, responseHeaders, EMPTY)));
   }
 
-  /// Replaces the handler's bodiless response with one built from its headers.
+  /// Overrides the bodiless response that the handler will send. `respond` builds the replacement
+  /// from the response headers. Form uploads use this to send a redirect, for example.
   public void replaceResponse(Function<Map<String, String>, Response> response) {
     ownResponse = Optional.of(response);
   }

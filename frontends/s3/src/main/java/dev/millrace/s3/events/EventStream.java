@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /// Implements MinIO's `ListenBucketNotification`, an endless response with one line of JSON per
-/// event. A failure breaks the connection, so that the client reports it.
+/// event. If a failure occurs, the connection is aborted so that the client reports an error.
 public final class EventStream {
   /// An empty message that keeps the connection open, and detects that the client has gone.
   private static final String PING = "{\"Records\":[]}\n";

@@ -89,8 +89,9 @@ public final class Notifications {
         filter(events, rules.getOrDefault("prefix", ""), rules.getOrDefault("suffix", "")));
   }
 
-  /// Builds an event filter, and rejects event types that are never sent. The types that `mc`
-  /// requests by default are tolerated alongside supported ones.
+  /// Builds an event filter, and rejects event types that Millrace never sends. The exceptions are
+  /// `ObjectAccessed`, `BucketCreated` and `BucketRemoved`, which `mc` requests by default. They
+  /// are tolerated if the filter also has a supported type.
   static EventFilter filter(List<String> events, String prefix, String suffix) {
     if (events.stream().noneMatch(EventFilter::isSent)
         || !events.stream()

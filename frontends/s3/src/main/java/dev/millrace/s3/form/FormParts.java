@@ -40,7 +40,8 @@ final class FormParts extends BlockInput {
     }
     this.source = source;
     this.delimiter = ("\r\n--" + boundary.group(1)).getBytes(ISO_8859_1);
-    // The first boundary has no line before it.
+    // The delimiter starts with a line break, but the first boundary in the body has none before
+    // it. Supply one.
     buffer[end++] = '\r';
     buffer[end++] = '\n';
   }

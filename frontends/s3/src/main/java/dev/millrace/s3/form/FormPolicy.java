@@ -18,8 +18,8 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
-/// Checks a form against its signed policy, and holds the range of file sizes that the policy
-/// allows.
+/// Checks an S3 browser upload (an HTML form sent with `POST`) against its signed policy, and holds
+/// the range of file sizes that the policy allows.
 record FormPolicy(long leastBytes, long mostBytes) {
   static final FormPolicy NONE = new FormPolicy(0, Long.MAX_VALUE);
 

@@ -21,7 +21,10 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 
-/// The checksums of versions, and how those of parts combine.
+/// Handles the S3 checksums of object versions, and combines the checksums of a multipart upload's
+/// parts. A `COMPOSITE` checksum is a hash of the parts' checksums, followed by `-` and the number
+/// of parts. A `FULL_OBJECT` checksum covers the whole content, and can be combined from parts only
+/// for CRC algorithms.
 final class Checksums {
   static final String ALGORITHM = "x-amz-checksum-algorithm";
   static final String TYPE = "x-amz-checksum-type";
@@ -67,6 +70,9 @@ final class Checksums {
     return named.map(algorithm -> kind(algorithm, call.header(TYPE)));
   }
 
+  /// Validates a checksum type, and returns a placeholder checksum that records only the algorithm
+  /// and type. Its value is `-` for a composite checksum, and empty otherwise. `CRC64NVME` must be
+  /// full-object, the other CRCs can be either, and all other algorithms must be composite.
   static Checksum kind(ChecksumAlgorithm algorithm, Optional<String> asked) {
     boolean onlyFull = algorithm == ChecksumAlgorithm.CRC64NVME;
     String type = asked.orElse(onlyFull ? FULL : COMPOSITE);
@@ -111,7 +117,8 @@ final class Checksums {
         Base64.getEncoder().encodeToString(whole) + (kind.composite() ? "-" + parts.size() : ""));
   }
 
-  /// Multiplies a CRC by x to the power of the number of bits that follow it, using repeated
+  /// Returns what a CRC contributes to the combined CRC when `followingBytes` more bytes follow it.
+  /// This multiplies the CRC by x to the power of the number of following bits, using repeated
   /// squaring.
   private static long shift(ChecksumAlgorithm algorithm, long crc, long followingBytes) {
     long polynomial = Objects.requireNonNull(POLYNOMIALS.get(algorithm));

@@ -31,8 +31,9 @@ final class Conditions {
         Optional.empty());
   }
 
-  /// Checks the condition of a request that starts a multipart upload, which is where MinIO clients
-  /// send it. Only a condition on the completion request is evaluated in the commit.
+  /// Checks the condition of a request that starts a multipart upload, because MinIO clients send
+  /// the condition there. This check isn't repeated when the upload is committed: only a condition
+  /// on the completion request is evaluated then.
   static void checkAtStart(S3Call call) {
     Optional<String> match = call.header("if-match");
     Optional<String> noneMatch = call.header("if-none-match");

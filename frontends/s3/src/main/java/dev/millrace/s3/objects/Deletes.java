@@ -17,14 +17,14 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Gatherers;
 
-/// Deletes objects and versions.
+/// Handles the S3 operations `DeleteObject` and `DeleteObjects`.
 public final class Deletes {
   /// In MinIO, a delete with this header also removes all versions, and all keys below the object.
   public static final String FORCE = "x-minio-force-delete";
 
   private static final int MAX_KEYS = 1000;
 
-  /// The catalog commits this many deletes in one batch.
+  /// The number of deletes that run concurrently, so that the catalog can commit them in one batch.
   private static final int AT_ONCE = 64;
 
   private Deletes() {}

@@ -11,7 +11,8 @@ import java.util.Base64;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/// The encryption headers, and the default encryption of buckets.
+/// Reads and writes S3's server-side encryption headers, and handles the operations that get, set
+/// and delete a bucket's default encryption.
 public final class Encryptions {
   static final String HEADER = "x-amz-server-side-encryption";
   static final String KEY_NAME = HEADER + "-aws-kms-key-id";

@@ -15,7 +15,8 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/// The lifecycle rules of buckets, as XML.
+/// Handles the S3 operations that get, set and delete a bucket's lifecycle rules, and tells clients
+/// when an object will expire under those rules.
 public final class Lifecycles {
   private static final int MAX_RULES = 1000;
   private static final int ID_CHARS = 255;

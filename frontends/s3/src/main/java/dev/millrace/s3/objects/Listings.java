@@ -25,7 +25,8 @@ public final class Listings {
   /// The character that sorts after every other character in a key.
   private static final String LAST = Character.toString(Character.MAX_CODE_POINT);
 
-  /// The ETag of a lost version. It has the form of an MD5, so that clients compare it.
+  /// The ETag listed for a lost version, which is one that has no readable copy. It has the form of
+  /// an MD5, so that clients compare it with their own checksum and see a difference.
   private static final String LOST_ETAG = "0".repeat(32);
 
   private final S3Call call;
@@ -140,9 +141,10 @@ public final class Listings {
     listing.respond(page, true, true);
   }
 
-  /// Writes the entries and sends the response. A lost version gets a different ETag and a size
-  /// that is one byte larger. If it looked equal to its original, a client would skip that file or
-  /// delete it.
+  /// Writes the entries and sends the response. A lost version (one with no readable copy) is
+  /// listed with a different ETag and a size that is one byte larger. If it looked identical to a
+  /// client's local file, the client would skip uploading that file again, or would delete its own
+  /// copy.
   private void respond(ListPage page, boolean versions, boolean owner) {
     List<ObjectRef> stored =
         page.entries().stream()

@@ -13,7 +13,9 @@ import dev.millrace.s3client.settings.LockXml;
 import java.util.Map;
 import java.util.Optional;
 
-/// The handlers for object lock. The catalog enforces what a lock allows.
+/// Handles the S3 operations and headers for object lock: retention periods and legal holds that
+/// protect a version from deletion. This class only reads and sets locks. The catalog enforces
+/// them.
 public final class Locks {
   public static final String BYPASS = "x-amz-bypass-governance-retention";
 
@@ -77,7 +79,8 @@ public final class Locks {
         && call.may(S3Action.BYPASS_GOVERNANCE_RETENTION, key, Optional.empty());
   }
 
-  /// Rejects a completion request that asks for a lock that the upload wasn't started with.
+  /// Rejects a `CompleteMultipartUpload` request that asks for a lock that the upload wasn't
+  /// started with.
   static void requireSame(S3Call call, ObjectLock begun) {
     ObjectLock asked = of(call);
     if ((asked.legalHold() && !begun.legalHold())

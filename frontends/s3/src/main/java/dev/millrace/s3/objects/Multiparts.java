@@ -79,8 +79,9 @@ public final class Multiparts {
         .orElseThrow(S3Error.NO_SUCH_UPLOAD::exception);
   }
 
-  /// Runs `work` on the upload that a request names. The upload can end at any time, in which case
-  /// `ended` may supply the result.
+  /// Runs `work` on the upload that a request names. The upload can be completed or aborted at any
+  /// time. If it no longer exists, `ended` may supply the result; otherwise the request fails with
+  /// `NoSuchUpload`.
   private static <T> T with(
       S3Call call, Function<MultipartUpload, T> work, Supplier<Optional<T>> ended) {
     try {
@@ -210,7 +211,7 @@ public final class Multiparts {
   }
 
   /// Returns the version that an identical earlier request created, for a client that missed the
-  /// response.
+  /// response and retries. A completed upload's version has the same id as the upload.
   private static Optional<ObjectInfo> completed(
       S3Call call, NavigableMap<Integer, XmlElement> listed) {
     try {

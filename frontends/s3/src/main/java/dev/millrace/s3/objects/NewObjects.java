@@ -19,7 +19,8 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Reads the properties that a request specifies for the version that it stores.
+/// Reads the properties of a new object version from an S3 upload or copy request: its metadata,
+/// tags, encryption, lock and ACL.
 public final class NewObjects {
   /// The headers that are stored with a version, and come back with it.
   static final List<String> CONTENT_HEADERS = S3Attributes.HEADERS;

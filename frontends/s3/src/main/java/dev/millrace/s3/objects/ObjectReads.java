@@ -25,7 +25,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/// Reads objects.
+/// Handles the S3 operations `GetObject`, `HeadObject` and `GetObjectAttributes`.
 public final class ObjectReads {
   static final String DEFAULT_TYPE = "binary/octet-stream";
 
@@ -45,13 +45,16 @@ public final class ObjectReads {
     var info = (ObjectInfo) found.info();
     Optional<Bytes> key =
         Encryptions.keyFor(call, Encryptions.CUSTOMER, info.details().encryption());
-    // Read before any storage node is asked, so that it shares the request's read barrier.
+    // Read the lifecycle rules before contacting any storage node. This read can then share the
+    // request's read barrier (the check that this gateway's view of the catalog is current) instead
+    // of needing another.
     List<LifecycleRule> lifecycle =
         call.parameter("versionId").isEmpty()
             ? call.millrace().bucketRules().recentLifecycle(info.bucket())
             : List.of();
-    // Check for loss first, because a download that fails midway may already have overwritten the
-    // client's good copy. A single frame is verified before any of it is sent, and a range may
+    // Refuse a lost version before sending anything, because a download that fails midway may
+    // already have overwritten the client's good copy. The check is skipped for an object that fits
+    // into one frame, which is verified as a whole before it is sent, and for a range, which may
     // still be intact.
     boolean longDownload = info.sizeBytes() > Limits.FRAME_BYTES && call.header("range").isEmpty();
     if (longDownload || call.request().method().equals("HEAD")) {
@@ -96,8 +99,8 @@ public final class ObjectReads {
     }
   }
 
-  /// Fails for a lost version, because clients treat a version's metadata as proof that its content
-  /// is stored.
+  /// Fails if the version is lost, meaning that no complete copy of it can be read. Clients would
+  /// otherwise treat its metadata as proof that its content is stored.
   private static void refuseLost(S3Call call, ObjectInfo info) {
     if (info.sizeBytes() > 0 && call.files().isLost(info.ref())) {
       throw new MillraceException(

@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// Stores and copies objects.
+/// Handles the S3 operations `PutObject` and `CopyObject`.
 public final class ObjectWrites {
   private ObjectWrites() {}
 
@@ -36,8 +36,8 @@ public final class ObjectWrites {
     call.respond(200);
   }
 
-  /// Copies an object by reference, unless a customer-provided key or a different checksum requires
-  /// reading the data.
+  /// Copies an object. The copy shares the source's stored data, unless a customer-provided key or
+  /// a different checksum algorithm requires reading and rewriting it.
   public static void copy(S3Call call) {
     CopySourceVersion source = CopySourceVersion.of(call);
     ObjectStore.NewObject object = copyOf(call, source.info());

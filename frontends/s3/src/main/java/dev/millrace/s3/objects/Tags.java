@@ -17,7 +17,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/// The tags of objects and buckets.
+/// Handles the S3 operations that get, set and delete the tags of objects and buckets, and parses
+/// the `x-amz-tagging` header.
 public final class Tags {
   private static final int OF_OBJECT = 10;
   private static final int OF_BUCKET = 50;
@@ -53,8 +54,9 @@ public final class Tags {
     respond(call, asList(new TreeMap<>(Versions.stat(call).details().tags())));
   }
 
-  /// Makes policy conditions see the tags that a version will get, when they don't come from
-  /// `x-amz-tagging`.
+  /// Makes access policy conditions evaluate `tags` as the request's tags. This is needed when a
+  /// version's new tags come from the request body or a copy's source, rather than from the
+  /// `x-amz-tagging` header.
   static void judgeBy(S3Call call, Map<String, String> tags) {
     call.overrideConditionHeader("x-amz-tagging", Optional.of(asHeader(tags)));
   }

@@ -16,7 +16,8 @@ import dev.millrace.s3client.protocol.S3Error;
 import java.util.Optional;
 import java.util.Set;
 
-/// Looks up the version that a request names, and formats version ids and ETags for S3.
+/// Looks up the version that a request names, and formats version ids and ETags for S3. A null
+/// version is one that was stored while versioning was off, and S3 gives it the id `null`.
 public final class Versions {
   private static final String NULL = "null";
 

@@ -36,9 +36,10 @@ public record S3Request(
   /// The one parameter that a request to a bucket may repeat. See [#values].
   public static final String EVENTS = "events";
 
-  /// Reads a request in path style, or one to `BUCKET.DOMAIN`.
+  /// Decodes a request whose bucket is named in the path (path style) or in the host name
+  /// `BUCKET.DOMAIN` (virtual-hosted style).
   ///
-  /// @param domains in lower case
+  /// @param domains the domains for virtual-hosted style, in lower case
   public static S3Request of(Exchange exchange, List<String> domains) {
     String path = exchange.path();
     if (!path.startsWith("/")) {
@@ -133,8 +134,8 @@ public record S3Request(
     return method.equals("GET") || method.equals("HEAD");
   }
 
-  /// Returns the URL that the client called, without its query. It is only sent back to that
-  /// client, so any proxy may specify the scheme.
+  /// Returns the URL that the client called, without its query. `X-Forwarded-Proto` is trusted from
+  /// any sender, because the URL is only sent back to the same client.
   public String url(Exchange exchange) {
     boolean https = exchange.secure() || header("x-forwarded-proto").orElse("").startsWith("https");
     return (https ? "https://" : "http://") + header("host").orElse("localhost") + rawPath;

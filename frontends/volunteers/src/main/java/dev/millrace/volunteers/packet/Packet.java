@@ -8,8 +8,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// The messages between a volunteer and its gateway, which `docs/design/protocol.md` describes. A
-/// packet's type is its class name in lower case. Arrays are shared, not copied.
+/// The messages between a volunteer (a PC that lends CPU time to jobs) and its gateway, which
+/// `docs/design/protocol.md` describes. On the wire, a packet's type is its class name in lower
+/// case. Arrays are shared, not copied.
 @SuppressWarnings("ArrayRecordComponent") // passed on, never compared
 public sealed interface Packet {
   int VERSION = 1;
@@ -33,9 +34,12 @@ public sealed interface Packet {
 
   /// The first packet that a volunteer sends.
   ///
-  /// @param slots how many tasks it can compute at once
+  /// @param slots how many tasks the volunteer can compute at once
   /// @param places how many tasks it can hold, including waiting ones
-  /// @param programs the result version of each instruction that it has
+  /// @param programs a version number for each instruction that the volunteer has. The number
+  ///   changes when the instruction's results change
+  /// @param controlGroup whether a cgroup enforces the volunteer's CPU limit
+  /// @param pause the reason why the volunteer is paused, or empty if it accepts tasks
   record Hello(
       int version,
       int slots,
@@ -67,7 +71,7 @@ public sealed interface Packet {
   /// All gateways of a cluster.
   record Gateways(List<VolunteerRecords.GatewayAddress> gateways) implements Packet {}
 
-  /// A piece to compute.
+  /// Asks the volunteer to run a program on one piece of a job's input.
   ///
   /// @param task the task's number within the job
   /// @param inputs the number of inputs that the job has
@@ -84,7 +88,7 @@ public sealed interface Packet {
       Optional<String> library)
       implements Packet {}
 
-  /// A segment of a piece.
+  /// A byte range of one input file. A task's piece consists of one or more such ranges.
   record Part(int input, String label, long offset, long length) {}
 
   /// The response to a [Read].

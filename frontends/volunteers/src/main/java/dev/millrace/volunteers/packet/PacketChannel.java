@@ -22,7 +22,8 @@ public final class PacketChannel implements TextSocket.Listener {
 
   static final long RESEND_NANOS = TimeUnit.SECONDS.toNanos(3);
 
-  /// The connection ends if no packet, or no outstanding acknowledgement, arrives within this time.
+  /// The connection ends if nothing arrives from the peer for this long, or if a sent packet stays
+  /// unacknowledged for this long.
   static final long SILENCE_NANOS = TimeUnit.SECONDS.toNanos(30);
 
   /// The connection ends after this many damaged packets.
@@ -36,7 +37,7 @@ public final class PacketChannel implements TextSocket.Listener {
   /// peer can acknowledge packets that it hasn't read.
   private static final long UNWRITTEN_CHARS = (WINDOW + 2L) * Packet.MAX_BYTES;
 
-  /// The approximate overhead of a message, in addition to its text.
+  /// The approximate memory overhead of a queued message, which is counted in addition to its text.
   private static final int MESSAGE_CHARS = 256;
 
   private final Clock clock;
@@ -86,7 +87,7 @@ public final class PacketChannel implements TextSocket.Listener {
     return ended;
   }
 
-  /// Sends a packet without waiting. After the end it does nothing.
+  /// Sends a packet without waiting. Does nothing if the channel has ended.
   ///
   /// @throws MillraceException TOO_LARGE
   public synchronized void send(Packet packet) {
@@ -205,8 +206,8 @@ public final class PacketChannel implements TextSocket.Listener {
     return Optional.empty();
   }
 
-  /// Returns whether a packet is the next in sequence. A duplicate is acknowledged again, but a
-  /// packet after a gap isn't.
+  /// Acknowledges a received packet, and returns whether it is the next in sequence and should be
+  /// delivered. A duplicate is acknowledged again, but a packet after a gap isn't acknowledged.
   private synchronized boolean isNext(long id) {
     heardNanos = clock.nanoTime();
     boolean next = id == received + 1;

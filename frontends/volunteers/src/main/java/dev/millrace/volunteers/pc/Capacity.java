@@ -5,11 +5,12 @@ import dev.millrace.base.MillraceException;
 import dev.millrace.base.Slots;
 import dev.millrace.model.VolunteerLimits;
 
-/// The number of tasks that fit within a PC's limits.
+/// The number of tasks that a volunteer's PC can take on, within the CPU and memory limits that its
+/// owner has set.
 ///
 /// @param slots the number of tasks that compute at once
-/// @param places the number of tasks that the PC holds. Tasks take turns on the slots, so that one
-///   can overtake another
+/// @param places the number of tasks that the PC holds, including waiting ones. Tasks take turns on
+///   the slots, so that a later task can overtake an earlier one
 record Capacity(int slots, int places) {
   /// The memory for the JVM itself, with its code and buffers.
   private static final long PROCESS_BYTES = 192 * ByteUnits.MIB;

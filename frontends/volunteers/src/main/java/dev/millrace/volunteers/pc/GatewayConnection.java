@@ -12,7 +12,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
-/// One connection to a gateway, with the tasks received over it. Thread-safe.
+/// A volunteer PC's connection to one gateway of the cluster. It starts a [VolunteerTask] for each
+/// task that the gateway sends, and sends heartbeats. Thread-safe.
 final class GatewayConnection implements AutoCloseable {
   private static final long STATUS_NANOS = TimeUnit.SECONDS.toNanos(5);
 
@@ -55,7 +56,7 @@ final class GatewayConnection implements AutoCloseable {
     return gateways;
   }
 
-  /// The programs of its tasks.
+  /// Returns the names of the programs that this connection's tasks are running.
   List<String> programs() {
     return tasks.values().stream().map(VolunteerTask::program).distinct().sorted().toList();
   }
@@ -115,7 +116,8 @@ final class GatewayConnection implements AutoCloseable {
     }
   }
 
-  /// The gateway notices the end of the connection at once, and gives the tasks to others.
+  /// Closes the connection and cancels its tasks. The gateway notices at once, and the tasks are
+  /// given to other workers.
   @Override
   public synchronized void close() {
     channel.abort();

@@ -4,8 +4,10 @@ import dev.millrace.model.VolunteerLimits;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-/// Decides when a volunteer pauses, which means handing back its tasks and accepting no new ones.
-/// Not thread-safe. All times are nanoseconds from the same monotonic clock.
+/// Decides when a volunteer PC pauses, which means handing its tasks back to the cluster and
+/// accepting no new ones. It pauses outside the hours that its owner allows, when its memory limit
+/// is nearly reached, and optionally while the PC is in use. Not thread-safe. All times are
+/// nanoseconds from the same monotonic clock.
 final class PausePolicy {
   /// The time over which the load of other programs is averaged.
   static final long LOAD_NANOS = TimeUnit.SECONDS.toNanos(2);

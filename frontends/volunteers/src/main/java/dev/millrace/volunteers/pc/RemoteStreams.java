@@ -14,10 +14,12 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
-/// Implements a task's input and output as requests to the gateway. The gateway responds in order,
-/// and at most [Packet#CREDIT] requests are outstanding. Only the task's thread may use it.
+/// Implements the input and output of a task on a volunteer's PC as requests to the gateway. The
+/// gateway responds in order, and at most [Packet#CREDIT] requests are outstanding. Only the task's
+/// thread may use this object.
 final class RemoteStreams {
-  /// Reads stop at multiples of this offset in their input, as they do on the cluster's workers.
+  /// A read never crosses a multiple of this many bytes in the input file, just as on the cluster's
+  /// own workers.
   private static final long READ_BYTES = ByteUnits.MIB;
 
   private final long attempt;

@@ -38,6 +38,9 @@ import java.util.function.Consumer;
 /// may call [#stop].
 public final class Volunteer {
   private static final long TICK_MILLIS = 100;
+
+  /// While the volunteer is paused for lack of memory and has no tasks, it runs the garbage
+  /// collector once in this many ticks.
   private static final int COLLECTION_TICKS = 50;
   private static final long FIRST_RETRY_MILLIS = 1000;
   private static final long LONGEST_RETRY_MILLIS = 30_000;
@@ -208,8 +211,9 @@ public final class Volunteer {
     }
   }
 
-  /// Adds the cluster's other gateways to the list. The token is sent to a gateway without HTTPS
-  /// only if the first gateway doesn't use HTTPS either, and both are on this machine.
+  /// Adds the cluster's other gateways to the list. A gateway without HTTPS is added only if the
+  /// configured gateway doesn't use HTTPS either, because every gateway receives the token. Plain
+  /// HTTP is accepted only for addresses on this machine.
   private void learn(List<GatewayAddress> named) {
     if (named.isEmpty()) {
       return;

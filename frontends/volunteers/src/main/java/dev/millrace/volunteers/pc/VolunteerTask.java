@@ -27,8 +27,9 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// One task on a volunteer's PC. It takes turns with the other tasks, as on any worker. Other
-/// threads may call only [#deliver] and [#cancel].
+/// Runs one task on a volunteer's PC, reading its input from the gateway and sending the output
+/// back. Tasks take turns on the PC's CPU slots, as on any worker. Other threads may call only
+/// [#deliver] and [#cancel].
 final class VolunteerTask implements TaskContext {
   private static final Duration THROTTLED = Duration.ofMillis(20);
   private static final long CHECK_MILLIS = 100;
@@ -81,7 +82,8 @@ final class VolunteerTask implements TaskContext {
       check();
       Call call = parts.instructions().find(order.program()).parse(order.arguments());
       if (order.library().isPresent() && !order.library().equals(call.libraryFingerprint())) {
-        // A correct result would differ from the cluster's, and would get this volunteer suspended.
+        // With a different library, even a correct result would differ from the cluster's, and the
+        // mismatch would get this volunteer suspended.
         throw new MillraceException(
             ErrorCode.UNSUPPORTED,
             "task: this PC's compression library differs from the cluster's: other workers will compute it");

@@ -14,6 +14,11 @@ import java.util.function.DoublePredicate;
 /// Reads the data for a time range from a chart file, at the resolution that a display needs. Not
 /// thread-safe.
 ///
+/// A chart file holds one series at several *levels*: the samples themselves, and then their minima
+/// and maxima over ever wider intervals. A level's entries are stored in blocks, which are indexed
+/// by *pages* of [Link]s. A *packed* level stores evenly spaced samples compactly (see
+/// [PackedBlock]). The package documentation has the layout.
+///
 /// Opening the file takes one or two reads. A view of evenly sampled values reads one or two pages
 /// of links, and up to four blocks or one contiguous range of packed samples, regardless of the
 /// size of the file and the range. Any user can store a file under a chart's name, so every length

@@ -9,7 +9,8 @@ import java.util.List;
 ///
 /// @param widthSeconds the time that a column covers, or 0 if each column is one sample
 public record ChartView(double widthSeconds, List<Column> columns) {
-  /// This many columns take less than 64 KiB as arrays in JSON.
+  /// The maximum number of columns in a view. At this limit, a view takes less than 64 KiB when it
+  /// is written as JSON arrays.
   public static final int MAX_COLUMNS = 800;
 
   public ChartView {

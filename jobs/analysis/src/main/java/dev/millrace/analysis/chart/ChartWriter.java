@@ -14,7 +14,13 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// Writes a chart file in one pass. Not thread-safe. See decisions 49 and 228.
+/// Writes a chart file in one pass. The file lets the console draw any time range of a long series
+/// with a few small reads. Not thread-safe. See decisions 49 and 228.
+///
+/// The file holds several *levels*: the samples themselves, and then their minima and maxima over
+/// ever wider intervals. A level's entries are stored in blocks, which are indexed by *pages* of
+/// [Link]s. Long series of evenly spaced samples are *packed* (see [PackedBlock]). The package
+/// documentation has the layout.
 ///
 /// The writer keeps one block per level in memory, plus 20 bytes for each 1.5 MiB written.
 public final class ChartWriter {
@@ -32,8 +38,11 @@ public final class ChartWriter {
   /// its start.
   private static final int PROBE_SAMPLES = 64;
 
+  /// The width of the finest aggregated level, in sampling intervals, if the series is not packed.
   private static final int FIRST_FACTOR = 8;
   private static final int FIRST_PACKED_FACTOR = 64;
+
+  /// How many times wider each aggregated level is than the previous one.
   private static final int FACTOR = 4;
 
   /// A series is packed if it fills its first block with at most this many evenly spaced runs.
@@ -339,7 +348,8 @@ public final class ChartWriter {
       return at + Float.BYTES;
     }
 
-    /// Writes the rest, and returns the level above unless this one is small enough to be the top.
+    /// Writes this level's last block and page. Returns the next coarser level, or null if this
+    /// level has so few entries that it is the top level.
     @Nullable Level finish() throws IOException {
       if (length > 0) {
         writeBlock();
@@ -355,8 +365,8 @@ public final class ChartWriter {
     }
 
     private void passUp() throws IOException {
-      // Entries this wide cover the whole possible time range with just a few, so no higher level
-      // is needed.
+      // A few entries of this width cover the whole possible time range, so no coarser level is
+      // needed.
       if (entries == 0 || widthMicros > MAX_MICROS / 16) {
         return;
       }

@@ -73,7 +73,8 @@ final class PackedBlock {
     return Arrays.copyOf(out.array(), out.position());
   }
 
-  /// Returns false if a value has too many decimals for the scale.
+  /// Writes each value as an integer code of `width` bytes. Returns false if a value has too many
+  /// decimals for the scale.
   private static boolean writeScaled(
       double[] values, int count, double scale, int base, int width, ByteBuffer out) {
     int at = out.position();

@@ -5,19 +5,19 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/// The sampling rate of an evenly sampled table, estimated from its timestamps. These may be
-/// rounded, so that several samples share one, or may record when each row arrived.
+/// The sampling rate of an evenly sampled table, estimated from its timestamps. The timestamps may
+/// be rounded, so that several samples share one, or may record when each row arrived.
 ///
 /// For example, a 250 Hz signal is exported with times rounded to 10 ms, so the timestamps have two
 /// and three rows alternately. Counting timestamps would give 100 Hz. But rows with the same
 /// timestamp have different values, so each row counts as a sample: `perSecond` is 250, and
 /// `stepMicros` is 10,000. A single step of 50 ms is a gap, and is left out of the estimate.
 ///
-/// @param perSecond 0 when the table has no two times
-/// @param stepMicros the usual distance between two different times
-/// @param shared the share of the times that have rows with different values
-/// @param jitterMicros 0 for a steady clock. Where rows got their times on arrival, the longest
-///   step that is not a gap
+/// @param perSecond the sampling rate, or 0 if the table has fewer than two distinct timestamps
+/// @param stepMicros the median interval between consecutive distinct timestamps
+/// @param shared the fraction of timestamps that are shared by rows with different values
+/// @param jitterMicros 0 for a steady clock. If rows were timestamped on arrival, this is the
+///   longest interval that does not count as a gap
 public record SampleClock(double perSecond, long stepMicros, double shared, long jitterMicros) {
   public static final SampleClock NONE = new SampleClock(0, 0, 0, 0);
 
@@ -43,7 +43,7 @@ public record SampleClock(double perSecond, long stepMicros, double shared, long
   /// Consecutive rows that share a timestamp.
   private record Stamp(long micros, List<List<String>> rows) {}
 
-  /// The time and the samples from one timestamp to the next.
+  /// The interval from one timestamp to the next, and the number of samples in that interval.
   private record Step(long micros, int samples) {}
 
   /// Estimates the sampling rate of a series from its first rows, excluding gaps.
@@ -78,7 +78,8 @@ public record SampleClock(double perSecond, long stepMicros, double shared, long
         differing * RARE > stamps.size()
             || (series.size() >= PACKET_ROWS * stamps.size() && median < LONGEST_DELAY_MICROS);
     double shared = differing < 3 ? 0 : (double) differing / stamps.size();
-    // The first rounded time may have only some of its samples.
+    // With rounded timestamps, the recording may have started partway through the first one, so
+    // skip it.
     List<Step> all =
         IntStream.range(rounded && steps.length > 1 ? 1 : 0, stamps.size() - 1)
             .mapToObj(i ->
@@ -102,7 +103,7 @@ public record SampleClock(double perSecond, long stepMicros, double shared, long
                 .mapToLong(Step::micros)
                 .sorted()
                 .toArray()[delayed.size() - MIN_DELAYS];
-    // Only whole bursts count.
+    // If rows arrive in bursts, leave out the incomplete bursts at both ends.
     List<Step> counted =
         all.stream()
             .filter(step -> step.micros() <= jitter)

@@ -22,7 +22,12 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/// Infers the format of a table's time column from its cells. Not thread-safe.
+/// Infers the format of a table's time column from its cells. Call `add` for each cell, and then
+/// `format` for the result. Not thread-safe.
+///
+/// If the times can be read in several ways, the analysis stops with a question for the user (a
+/// `FormatQuestion`, thrown in `AmbiguousFileException`). The user responds with the option
+/// `--answer`.
 public final class TimeFormatDetector {
   /// Matches a spreadsheet serial date between 1982 and 2064 that includes a time of day.
   private static final Pattern SPREADSHEET_DAY = Pattern.compile("[345]\\d{4}[.,]\\d{4,}");
@@ -34,7 +39,8 @@ public final class TimeFormatDetector {
 
   private static final String COMPACT_PATTERN = "yyyyMMddHHmmssSSS";
 
-  /// Matches a unit that says that the clock counts ticks, but not how long a tick is.
+  /// Matches a header unit such as `ticks` or `frames`, which shows that the clock counts ticks but
+  /// not how long a tick is.
   private static final Pattern UNKNOWN_TICK =
       Pattern.compile("(?i).*(?:tick|count|frame|cycle|sample|jiff|\\d ?k?hz|/ ?\\d).*");
 
@@ -225,6 +231,10 @@ public final class TimeFormatDetector {
             new FormatQuestion.Choice(asNumber.word(), "it counts seconds")));
   }
 
+  /// Infers the unit of numeric times that state none, from the median interval between rows. For
+  /// example, a waveform whose rows are 4 apart is read as milliseconds, because that gives a
+  /// plausible sampling rate of 250 Hz. Asks the user if no unit gives a plausible rate and seconds
+  /// are not a safe default.
   private TimeFormat withoutUnit(Hints hints, Consumer<String> warnings) {
     if (IntStream.range(1, values.size()).filter(i -> values.get(i) < values.get(i - 1)).count() * 4
         > values.size()) {

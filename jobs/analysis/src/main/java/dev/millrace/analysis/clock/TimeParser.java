@@ -30,7 +30,7 @@ public final class TimeParser {
   static final Pattern FRACTION_AFTER_COLON =
       Pattern.compile("(?<!\\d)(\\d{1,3}:\\d\\d?:\\d\\d?):(\\d{1,3})(?![\\d:])");
 
-  /// The largest time, about 8,000 years.
+  /// The maximum absolute value of a time, about 8,000 years.
   private static final double MAX_MICROS = 2.5e17;
 
   private static final long SPREADSHEET_EPOCH =

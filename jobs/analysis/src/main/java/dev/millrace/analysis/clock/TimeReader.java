@@ -19,8 +19,11 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// Converts the stamps of a [TimeParser] to microseconds. Rows must be passed in file order. Not
-/// thread-safe.
+/// Determines the time of each row of a table, in microseconds. The input is a *stamp*, which is
+/// the value that [TimeParser] parsed from one time cell. This class resolves what depends on
+/// earlier rows, such as passing midnight or the end of daylight saving time, so rows must be
+/// passed in file order. If the order is ambiguous, it asks the user by throwing
+/// [AmbiguousFileException]. Not thread-safe.
 ///
 /// Elapsed times count from 0, and dates from 1970. A date without a zone is treated as UTC, and is
 /// later written without a zone again.
@@ -51,6 +54,9 @@ public final class TimeReader {
   private final Map<Object, SeriesState> states = new HashMap<>();
   private Object lastSeries = "";
   private SeriesState current = new SeriesState();
+
+  /// Whether the table's dates have a time zone or offset, or null before the first date. A later
+  /// date that differs in this respect is invalid.
   private @Nullable Boolean zoned;
 
   /// The last time of one series, and its last non-zero step.
@@ -205,6 +211,9 @@ public final class TimeReader {
     return local.toEpochSecond(offset) * 1_000_000 + local.get(ChronoField.MICRO_OF_SECOND);
   }
 
+  /// Converts a local time to UTC. When daylight saving time ends, an hour of local times occurs
+  /// twice, and the order of the rows decides which occurrence is meant. A time that is skipped
+  /// when daylight saving time begins is invalid.
   private static long inZone(LocalDateTime local, ZoneId zone, SeriesState state) {
     ZoneOffsetTransition change = zone.getRules().getTransition(local);
     if (change == null) {
@@ -230,6 +239,8 @@ public final class TimeReader {
     return second == newestFirst ? early : late;
   }
 
+  /// Returns the time unchanged, unless the clock appears to have been set back at the end of
+  /// daylight saving time. In that case, asks the user for the time zone.
   private long withoutZone(long time, SeriesState state, long line) {
 
     long back = state.last == NONE ? 0 : state.last - time;

@@ -21,7 +21,8 @@ public final class TimeWriter {
   private final Optional<ZoneId> zone;
   private final StringBuilder text = new StringBuilder();
 
-  // Formatting is slow, and within a minute only the seconds change.
+  // Formatting is slow, and within a minute only the seconds change, so the text of the current
+  // minute is cached.
   private long minuteMicros = Long.MAX_VALUE;
   private int secondsAt;
   private String offset = "";
@@ -29,7 +30,10 @@ public final class TimeWriter {
   /// The cached bytes of some whole second in the current minute, or an empty array.
   private byte[] ascii = {};
 
-  /// @param zone absent for times without an offset
+  /// Creates a writer.
+  ///
+  /// @param calendar whether to write ISO 8601 dates instead of elapsed seconds
+  /// @param zone the time zone, or empty to write times without an offset
   TimeWriter(boolean calendar, Optional<ZoneId> zone) {
     this.calendar = calendar;
     this.zone = zone;

@@ -22,7 +22,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/// Builds `cohort.csv`, which has one row for each recording and person. Not thread-safe.
+/// Builds `cohort.csv`, the table that summarizes many analyzed recordings. It has one row for each
+/// recording and person, with the review outcome and the statistics ("figures") of each vital sign.
+/// Not thread-safe.
 public final class CohortTable {
   public static final String FILE = "cohort.csv";
 

@@ -10,8 +10,12 @@ import dev.millrace.client.operation.CohortOperations.Severity;
 import dev.millrace.tables.CsvWriter;
 import java.util.Optional;
 
-/// Derives findings from the summary of an ECG or a list of RR intervals. `docs/analysis-cohort.md`
-/// gives the source of each threshold.
+/// Checks the summary of an ECG or a list of RR intervals against thresholds, and reports the
+/// results to `ReviewAssessor`, which decides whether the recording needs review. A finding is
+/// something abnormal, such as a pause or a fast run of beats. An obstacle is a data problem, such
+/// as noise, that prevents the conclusion that all is normal.
+///
+/// `docs/analysis-cohort.md` gives the source of each threshold.
 final class EcgChecks {
   private static final double LOW_RATE = 50;
   private static final double HIGH_RATE = 100;

@@ -51,7 +51,8 @@ public final class FindingFormatter {
     return Math.round(100 * share) + " %";
   }
 
-  /// The time of a value, such as `at 03:14`, or `at 12 min` without a clock.
+  /// Formats the time of a value, such as `at 03:14`. If the recording has no time of day, gives
+  /// the elapsed time instead, such as `at 12 min`.
   public String at(Report.Point point) {
     Matcher time = CLOCK.matcher(clock.rewrite(point.time()));
     if (!time.matches()) {
@@ -103,7 +104,8 @@ public final class FindingFormatter {
         : String.join(", ", names.subList(0, names.size() - 1)) + " and " + names.getLast();
   }
 
-  /// The sentence that proposes another template, if the report has one.
+  /// Returns a sentence that suggests another analysis template, if the report found one that may
+  /// fit the data better.
   public static Optional<String> proposal(Report report) {
     return report
         .proposedTemplate()

@@ -4,9 +4,13 @@ import dev.millrace.analysis.report.Report;
 import dev.millrace.client.operation.CohortOperations.Severity;
 import java.util.Optional;
 
-/// Derives findings by comparing one vital sign with its limits. The sign may be a table column or
-/// be derived from a waveform.
+/// Compares one vital sign with its lower and upper limits, and reports a finding for each limit
+/// that was crossed. The sign may be a table column or be derived from a waveform. If the values
+/// stop while they are far beyond a limit and no episode is more than mild, this is reported as an
+/// obstacle: a data problem that prevents the conclusion that all is normal.
 ///
+/// @param assessor collects the findings and obstacles, and decides whether the recording needs
+///   review
 /// @param chart the name of the sign whose chart shows the finding
 /// @param name the sign's name as it appears in the finding's text
 record LimitChecks(ReviewAssessor assessor, String chart, String name, Report.Sign sign) {

@@ -9,7 +9,8 @@ import java.util.stream.Stream;
 /// Marks a summary as outdated when its recording has been replaced. The findings are kept, because
 /// nobody may have seen them yet, but an outdated summary never says that nothing stands out.
 public final class OutdatedSummaries {
-  /// The text that is put first in an outdated summary's reasons and obstacles.
+  /// The text that is put first in an outdated summary's reasons and in its obstacles (the problems
+  /// that prevent the recording from being judged).
   public static final String REASON = "Outdated: the recording has changed since this analysis";
 
   private OutdatedSummaries() {}

@@ -24,12 +24,14 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/// Collects the findings for one person and decides whether the result needs review. This is not a
-/// clinical alarm.
+/// Collects the findings for one person in an analyzed recording, and decides whether someone
+/// should review the result. This is not a clinical alarm.
 ///
-/// Any finding that is more than mild means that the result needs review. Otherwise, any obstacle,
-/// such as poor data, means that the result could not be judged. The outcome "nothing stands out"
-/// is possible only if at least one vital sign was checked.
+/// A *finding* is something abnormal in a vital sign ("sign") or the ECG. An *obstacle* is a
+/// problem that prevents a reliable judgement, such as poor data. Any finding that is more than
+/// mild means that the result needs review. Otherwise, any obstacle means that the result could not
+/// be judged. The outcome "nothing stands out" is possible only if at least one vital sign was
+/// checked.
 final class ReviewAssessor {
   /// The minimum fraction of the recording for which a vital sign or an ECG must be usable.
   static final double MIN_COVERAGE = 0.8;
@@ -116,12 +118,16 @@ final class ReviewAssessor {
             new Finding(severity, sign, text, place.map(Report.Point::seconds))));
   }
 
-  /// Notes that a share of the data can't be judged.
+  /// Records a problem that prevents part of the data from being judged.
+  ///
+  /// @param share the affected fraction of the data, from 0 to 1, which determines the order of the
+  ///   obstacles
   void addDataProblem(double share, String text) {
     obstacles.add(new Ranked<>(POOR_DATA + Math.clamp(share, 0, 1), text));
   }
 
-  /// Notes an assumption that the headline must state if nothing stands out.
+  /// Records an assumption that the one-line summary must mention if the outcome is "nothing stands
+  /// out".
   void assume(String text) {
     assumption = Optional.of(text);
   }
@@ -281,8 +287,8 @@ final class ReviewAssessor {
           switch (code(report, warning)) {
             case Warning.COUNTED, Warning.INFERRED, Warning.TOO_MANY_CHARTS, Warning.ECG_FIGURES ->
                 true;
-            // Most devices export some column that has no rules. This matters only if no vital sign
-            // has any.
+            // Most devices export some column that has no rules. This is an obstacle only if none
+            // of the vital signs has rules.
             case Warning.NO_RULES -> !(checked.isEmpty() && tooShort.isEmpty());
             case Warning.NO_NEWS2_ROUND -> scored;
             default -> false;

@@ -7,9 +7,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// Adds the results of a lab's own script to a person's summary. A script can add findings and
-/// obstacles, but never counts as a check. It can therefore make the outcome more serious, but
-/// never less.
+/// Adds the results of a lab's own analysis script to a person's summary. The script can report
+/// findings (something abnormal) and figures (named numbers, which are listed with the vital
+/// signs). If it failed or has changed since it ran, that is recorded as an obstacle: a problem
+/// that prevents the conclusion that all is normal.
+///
+/// A recording is only declared normal if at least one vital sign was checked, and running a script
+/// doesn't count toward that. A script can therefore make the outcome more serious, but never less.
 public final class ScriptFindings {
   /// The prefix that marks a script's figures in the list of vital signs.
   public static final String PREFIX = "script:";
@@ -58,7 +62,7 @@ public final class ScriptFindings {
         .toList();
   }
 
-  /// Whether a sign is the figure of a script.
+  /// Whether an entry in the list of vital signs is really a number that a script reported.
   public static boolean isFigure(SignSummary sign) {
     return sign.figures().containsKey(VALUE);
   }

@@ -16,7 +16,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Reduces a report to the figures that a table of many recordings shows.
+/// Reduces the full analysis report of one recording to the summary shown in a table of many
+/// recordings. For each person, the summary has the recorded period, the statistics ("figures") of
+/// each vital sign, and an assessment of whether the recording needs review.
 public final class Summaries {
   public static final String ECG = "ECG";
   public static final String NEWS2 = "NEWS2";
@@ -27,7 +29,9 @@ public final class Summaries {
     return of(report, false);
   }
 
-  /// Summarizes a report, which is `stale` if its script has changed since.
+  /// Summarizes a report.
+  ///
+  /// @param stale whether the lab's analysis script has changed since the report was written
   public static RecordingSummary of(Report report, boolean stale) {
     List<PersonSummary> persons =
         report.persons().isEmpty()
@@ -82,13 +86,15 @@ public final class Summaries {
     return of(new Findings().report(file, "", Optional.of(failure), List.of()));
   }
 
-  /// Whether a sign has limits, or is the ECG or a score.
+  /// Whether the checks evaluate this entry: it is a vital sign with limits, the ECG, or the NEWS2
+  /// early warning score.
   public static boolean isJudged(SignSummary sign) {
     return Stream.of("low_limit", "high_limit", "beats", "highest")
         .anyMatch(sign.figures()::containsKey);
   }
 
-  /// Whether a report lacks figures that the checks need, as those of earlier releases do.
+  /// Whether a report lacks statistics that the current checks need, because an earlier release
+  /// wrote it.
   public static boolean isOutdated(Report report) {
     return report.checks().orElse(0) < Report.CHECKS;
   }

@@ -12,8 +12,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// Derives findings from the vital signs of one person. `docs/analysis-cohort.md` gives the source
-/// of each threshold.
+/// Checks the vital signs of one person, and reports the results to `ReviewAssessor`, which decides
+/// whether the recording needs review. A finding is something abnormal, such as a high NEWS2
+/// (National Early Warning Score). An obstacle is a data problem, such as a gap, that prevents the
+/// conclusion that all is normal.
+///
+/// `docs/analysis-cohort.md` gives the source of each threshold.
 final class VitalSignChecks {
   /// The oxygen flow, in litres per minute, at which a result needs review.
   private static final double MUCH_OXYGEN = 5;
@@ -21,6 +25,9 @@ final class VitalSignChecks {
   private static final double MOST_OXYGEN = 10;
   private static final int URGENT_NEWS2 = 5;
   private static final int EMERGENCY_NEWS2 = 7;
+
+  /// The first of three thresholds for the oxygen desaturation index (ODI), in desaturations per
+  /// hour.
   private static final double MILD_ODI = 5;
   private static final double MODERATE_ODI = 15;
   private static final double SEVERE_ODI = 30;
@@ -126,6 +133,8 @@ final class VitalSignChecks {
     }
   }
 
+  /// Reports a period in which a vital sign reads 0. Depending on the surrounding values, this is
+  /// taken for a loose sensor, a data problem or a possible cardiac arrest.
   private void judgeZeros(Report.Zeros zeros) {
     switch (zeros.context()) {
       case LOOSE_SENSOR -> {

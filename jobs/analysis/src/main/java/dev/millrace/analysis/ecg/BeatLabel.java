@@ -8,7 +8,8 @@ public enum BeatLabel {
   EARLY("S", 1),
   /// The beat is early, and has an unusual shape.
   EARLY_OTHER_SHAPE("V", 2),
-  /// The beat has an unusual shape but is not early, or it occurs in noise or in a long fast run.
+  /// The beat has an unusual shape but is not early, or it occurs in noise or in a long run of fast
+  /// beats.
   OTHER("Q", 3);
 
   private final String symbol;
@@ -24,7 +25,7 @@ public enum BeatLabel {
     return symbol;
   }
 
-  /// The value in the chart of the beats.
+  /// The number that represents this label in the "ECG beats" chart.
   public int number() {
     return number;
   }

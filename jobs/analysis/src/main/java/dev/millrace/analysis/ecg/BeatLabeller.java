@@ -7,8 +7,12 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// Labels beats by comparing each with its neighbours. It buffers several hours of beats, and
-/// labels them in batches.
+/// Labels heartbeats as normal, early or other (see `BeatLabel`) by comparing each with its
+/// neighbours. It buffers several hours of beats, and labels them in batches.
+///
+/// A beat's interval is the RR interval that ends with it, and the "usual" interval is a running
+/// median of the nearby intervals. Most thresholds are relative to the usual interval: if that is 1
+/// s, shortening by 0.2 gives an interval of 0.8 s.
 final class BeatLabeller {
   private static final int HELD_BEATS = 24_000;
 
@@ -17,8 +21,8 @@ final class BeatLabeller {
 
   private static final int NEARBY = 8;
 
-  /// A beat is early if its interval shortens by this multiple of the jitter, clamped between
-  /// `MIN_FALL` and `MAX_FALL`.
+  /// A beat is early if its interval shortens by a fraction that is this multiple of the jitter
+  /// (the local beat-to-beat variation). The fraction is clamped between `MIN_FALL` and `MAX_FALL`.
   private static final double TIMES_JITTER = 6;
 
   private static final double MIN_FALL = 0.1;
@@ -47,7 +51,8 @@ final class BeatLabeller {
   /// barely early.
   private static final double CLEARLY_OTHER = 1.5;
 
-  /// In an irregular rhythm the conducted beats vary in shape, up to this deviation.
+  /// In an irregular rhythm, even normally conducted beats vary in shape. A shape deviation below
+  /// this value doesn't make a beat ventricular.
   private static final double ABERRANT = 1.2;
 
   /// A beat that follows an early beat is also early if its interval is at most this fraction of
@@ -58,10 +63,12 @@ final class BeatLabeller {
   /// them is an interpolated extra beat. It does not make the next beat early.
   private static final double INTERPOLATED = 1.25;
 
-  /// The beats of a longer run are a rhythm of their own, and not early.
+  /// A fast run of more than this many beats counts as a rhythm of its own, so its beats are not
+  /// labelled early.
   private static final int MAX_EARLY_RUN = 200;
 
-  /// An interval that is longer than the usual one by this factor may hide a beat.
+  /// An interval of at least this multiple of the usual one may hide a missed beat, so it doesn't
+  /// count as a normal-to-normal (NN) interval.
   private static final double LONGEST_NN = 1.6;
 
   private final Consumer<Beat> next;

@@ -11,9 +11,10 @@ import java.util.List;
 import java.util.function.DoubleFunction;
 
 /// Analyses the leads of an ECG, and writes `beats.csv`, `variability.csv`, the charts [#BEATS] and
-/// [#RATE], and the report's figures. The charts of the leads are the caller's. Not thread-safe.
+/// [#RATE], and the report's statistics. The caller is responsible for charting the leads
+/// themselves. Not thread-safe.
 public final class EcgAnalysis {
-  /// The channel of the chart that has a value at each beat: its label's [BeatLabel#number].
+  /// The name of the chart that shows each beat's label, as a [BeatLabel#number].
   public static final String BEATS = "ECG beats";
 
   /// The channel of the chart that shows the instantaneous heart rate of each RR interval.

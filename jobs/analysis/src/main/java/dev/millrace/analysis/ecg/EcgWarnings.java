@@ -30,7 +30,10 @@ public final class EcgWarnings {
         && (of(ecg, true).contains(warning) || of(ecg, false).contains(warning));
   }
 
-  /// @param mostlyRegular see [Rhythm]
+  /// Returns the warnings that follow from an ECG's statistics.
+  ///
+  /// @param mostlyRegular whether most of the rhythm is regular, in which case irregular and paced
+  ///   periods were excluded from the heart rate variability (see [Rhythm])
   static List<String> of(EcgSummary ecg, boolean mostlyRegular) {
     EcgSummary.Quality quality = ecg.quality().orElseThrow();
     List<String> warnings = new ArrayList<>();
@@ -85,8 +88,8 @@ public final class EcgWarnings {
   }
 
   /// Returns a warning if many waves were classified as T waves but may be early beats. No
-  /// statistic reflects this uncertainty, so the warning counts as an obstacle to judging the
-  /// result.
+  /// statistic reflects this uncertainty, so the warning itself prevents the result from being
+  /// judged normal.
   static Optional<String> ofDoubtfulWaves(long waves, EcgSummary ecg) {
     if (waves <= 0 || (double) waves < NOTABLE * (double) ecg.beats()) {
       return Optional.empty();

@@ -8,11 +8,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.DoubleFunction;
 
-/// Joins the beats of atrial fibrillation into episodes. Not thread-safe.
+/// Joins heartbeats that were classified as atrial fibrillation into episodes of at least 30
+/// seconds, and lists the 100 longest. It also totals the "undecided" time, in which the rhythm is
+/// irregular but too slow to classify. Not thread-safe.
 final class FibrillationEpisodes {
   static final double MIN_SECONDS = 30;
 
-  /// A shorter break does not end an episode.
+  /// An episode continues across an interruption that is shorter than this.
   private static final double BREAK_SECONDS = 10;
 
   private static final int MAX_LISTED = 100;
@@ -24,7 +26,8 @@ final class FibrillationEpisodes {
   private double observedSeconds;
   private double undecidedSeconds;
 
-  /// The undecided time in the current stretch of beats that are undecided or in fibrillation.
+  /// The undecided time since the last beat that was neither undecided nor in fibrillation. It is
+  /// added to the total only if it reaches `MIN_SECONDS`.
   private double pendingSeconds;
 
   private double fromSeconds = Double.NaN;

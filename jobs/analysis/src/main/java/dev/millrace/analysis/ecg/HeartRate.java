@@ -11,8 +11,9 @@ import java.util.function.DoubleFunction;
 
 /// Turns beats into the heart rate that a monitor would show each second. Not thread-safe.
 ///
-/// The mean of two intervals cancels an early beat with its pause. The median of 11 seconds then
-/// removes breathing and false beats, and keeps both ends of a run in their places.
+/// Averaging two successive intervals cancels out an early beat and the pause that follows it. A
+/// median over 11 seconds then removes the effects of breathing and of falsely detected beats,
+/// without shifting the start or end of a run of fast beats.
 final class HeartRate {
   private static final int REACH = 5;
 

@@ -57,7 +57,7 @@ final class HeartRateVariability {
     previousMillis = Double.NaN;
   }
 
-  /// Notes a stretch without a signal.
+  /// Records a period without a signal, which ends the current window of the spectrum.
   void gap() {
     skip();
     spectrum.endWindow();

@@ -13,8 +13,8 @@ import java.util.function.DoubleFunction;
 public final class IntervalAnalysis {
   private static final double SHORTEST_SECONDS = 0.2;
 
-  /// Values longer than this, and the millisecond values in `CODES`, are device codes instead of
-  /// intervals. They do not advance the time.
+  /// Values longer than this, and the millisecond values in `CODES`, are status codes from the
+  /// device rather than real intervals. They do not advance the time.
   private static final double LONGEST_SECONDS = 900;
 
   private static final Set<Double> CODES = Set.of(65_535.0, 99_999.0);
@@ -27,7 +27,7 @@ public final class IntervalAnalysis {
   /// The time of the last beat.
   private double lastSeconds;
 
-  /// The time at which the next interval begins, if the list has no hole.
+  /// The time at which the next interval begins, assuming that no beats are missing from the list.
   private double dueSeconds;
 
   private boolean begun;

@@ -11,7 +11,8 @@ final class IntervalPattern {
   private static final int MAX_LAG = 8;
   private static final int WIDE_REACH = 64;
 
-  /// A pattern must also show in this smaller window, so that it can't hide a brief episode.
+  /// The number of beats on each side in the narrow window. A pattern must show there as well as in
+  /// the wide window, so that a pattern nearby can't hide a brief episode of fibrillation.
   private static final int NARROW_REACH = 20;
 
   /// The ratio of lag 2 to lag 1 above which intervals are considered smooth. Sustained
@@ -22,7 +23,8 @@ final class IntervalPattern {
   /// periodic. Sustained fibrillation stays above it.
   private static final double PERIODIC_RATIO = 0.89;
 
-  /// Divided by the square root of the number of intervals, this is the margin for chance.
+  /// A ratio must pass its threshold by a margin, to rule out chance. The margin is this factor
+  /// divided by the square root of the number of intervals in the window.
   private static final double CHANCE = 1.7;
 
   /// The cumulative sums of the differences, indexed by lag.

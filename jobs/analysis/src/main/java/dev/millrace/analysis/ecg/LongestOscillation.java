@@ -33,6 +33,9 @@ final class LongestOscillation {
   private double longestFrom;
   private double longestTo;
 
+  /// Adds a beat, which either extends the current episode or counts towards ending it. A beat in
+  /// noise extends the episode if it is too fast, or if it has an unfamiliar shape during an
+  /// episode. A clean beat can only extend an episode that already includes a period without beats.
   void beat(Qrs beat) {
     boolean fast = beat.intervalSeconds() < FASTEST_SECONDS;
     boolean open = ordinary < ORDINARY_BEATS;

@@ -6,24 +6,27 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/// Finds premature beats with their compensatory pauses in a list of RR intervals, which has no
-/// beat shapes to show them. See decision 249.
+/// Finds premature beats and their compensatory pauses from RR intervals (the times between
+/// heartbeats) alone, for recordings that have no ECG waveform to show the shapes of the beats. See
+/// decision 249.
 ///
 /// In 800, 820, 450, 1190, 810 ms, the third and fourth intervals are such a pair: together they
 /// last two usual intervals. Atrial fibrillation has similar pairs by chance, so a pair counts only
-/// if its two intervals differ far more than the other intervals nearby do.
+/// if its two intervals differ far more than the other intervals nearby do. This ratio is the
+/// pair's *contrast*.
 final class PrematurePairs {
   private static final int USUAL_REACH = 8;
   private static final int SCATTER_REACH = 12;
 
-  /// A premature interval is shorter than this share of the usual one, and of the one before it.
+  /// A premature interval is shorter than this fraction of both the local median interval and the
+  /// preceding interval.
   private static final double SHORT = 0.87;
 
   /// The mean of a pair may differ from the usual interval by this share, because of breathing.
   private static final double TOLERANCE = 0.2;
 
-  /// A pair must exceed `CLEAR_CONTRAST`. `MIN_CONTRAST` is enough if there are `FREQUENT` such
-  /// pairs within `FREQUENT_BEATS` beats.
+  /// A pair's contrast must normally exceed `CLEAR_CONTRAST`. This lower contrast is enough if
+  /// there are `FREQUENT` such pairs within `FREQUENT_BEATS` beats.
   private static final double MIN_CONTRAST = 4;
 
   private static final double CLEAR_CONTRAST = 7;

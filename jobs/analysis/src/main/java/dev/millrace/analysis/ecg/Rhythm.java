@@ -5,10 +5,11 @@ import java.util.DoubleSummaryStatistics;
 import java.util.EnumMap;
 import java.util.Map;
 
-/// Accumulates the statistics of a series of beats, either for a whole recording or for one window.
+/// Accumulates the statistics of a series of heartbeats, either for a whole recording or for one
+/// time window.
 ///
-/// Irregular and paced stretches are normally excluded from the heart rate variability. If they
-/// make up most of the series, the remainder is not representative, so all stretches are included.
+/// Periods of irregular or paced rhythm are normally excluded from the heart rate variability. If
+/// they make up most of the series, the remainder is not representative, so they are included.
 final class Rhythm {
   private static final int RUN_BEATS = 3;
 
@@ -22,7 +23,8 @@ final class Rhythm {
   private long fastInARow;
   private long fastRuns;
 
-  /// The start of the current run, or NaN once it is counted.
+  /// The time at which the current run of fast beats began, or NaN once the run has been counted in
+  /// `fastRuns`.
   private double runSeconds;
 
   void add(Beat beat) {
@@ -71,7 +73,7 @@ final class Rhythm {
     return fastRuns;
   }
 
-  /// All RR intervals.
+  /// The statistics of all RR intervals, in milliseconds.
   DoubleSummaryStatistics millis() {
     return millis;
   }

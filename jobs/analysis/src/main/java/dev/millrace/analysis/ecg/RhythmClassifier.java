@@ -6,28 +6,35 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/// Judges the rhythm around each beat of a series.
+/// Classifies the heart rhythm around each beat of a series as regular, irregular, paced or noisy,
+/// and decides which beats are in atrial fibrillation.
 ///
-/// The *jitter* of an interval is its relative distance from the most similar of the three before
-/// it. Early beats leave the median jitter low, even when every second or third beat is one. Deep
-/// breathing raises it, but keeps the P waves and has an [IntervalPattern].
+/// The *jitter* of an RR interval is its relative distance from the most similar of the three
+/// before it. Early beats leave the median jitter low, even when every second or third beat is
+/// early. Deep breathing raises the jitter, but keeps the P waves and has an [IntervalPattern].
+/// Only *plain* intervals are used: those between two beats of the usual shape that are not
+/// premature, noisy or a pause.
 final class RhythmClassifier {
   private static final int LAGS = 3;
   private static final int REACH = 20;
 
-  /// A stretch is irregular if its jitter reaches `JITTER`, or the lower `JITTER_WITHOUT_P` when it
-  /// has no steady P waves.
+  /// A sequence of beats is irregular if its jitter reaches `JITTER`, or the lower
+  /// `JITTER_WITHOUT_P` when it has no steady P waves.
   private static final double JITTER = 0.07;
 
   private static final double JITTER_WITHOUT_P = 0.042;
+
+  /// P waves are considered absent if their correlation is below this value.
   private static final double WITHOUT_P = 0.7;
 
-  /// The stretch lasts until the jitter is below this share of those limits, or P waves are back.
+  /// An irregular sequence lasts until the jitter falls below this fraction of the jitter limit, or
+  /// P waves return.
   private static final double END_SHARE = 0.6;
 
+  /// P waves are considered steady if their correlation reaches this value.
   private static final double STEADY_P = 0.9;
 
-  /// The fraction of a stretch that must reach the jitter limit.
+  /// The fraction of an irregular sequence's beats that must reach the jitter limit.
   private static final double MIN_SHARE = 0.3;
 
   /// An interval of at least this multiple of the median is a pause, and is excluded from the
@@ -47,7 +54,8 @@ final class RhythmClassifier {
   /// Breathing doesn't shorten an interval to less than this share of the median.
   private static final double SHORTEST_BY_BREATHING = 0.65;
 
-  /// With longer intervals than this, the detector misses some or all of a fibrillation.
+  /// If the median interval is longer than this, [FibrillationDetector] misses some or all of a
+  /// fibrillation.
   private static final double SLOW_SECONDS = 0.85;
 
   private final List<Qrs> beats;
@@ -272,7 +280,8 @@ final class RhythmClassifier {
     return atrial[beat] < leastAtrial ? JITTER_WITHOUT_P : JITTER;
   }
 
-  /// Returns 1 for each place where most beats look paced.
+  /// Returns, for each beat, 1 if most of the beats around it appear to be triggered by a
+  /// pacemaker.
   private double[] findPaced(double[] intervals) {
     double[] values = new double[intervals.length];
     Arrays.setAll(values, i -> Math.abs(intervals[i] - medians[i]));

@@ -11,7 +11,8 @@ import java.util.Optional;
 import java.util.function.DoubleFunction;
 import java.util.stream.Stream;
 
-/// Finds the pauses, the runs and the extreme rates of a series of beats. Not thread-safe.
+/// Finds the notable events in a series of heartbeats: pauses, runs of three or more consecutive
+/// fast or ventricular beats, and the lowest and highest heart rates. Not thread-safe.
 final class RhythmEvents {
   private static final int RUN_BEATS = 3;
 

@@ -19,8 +19,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.DoubleFunction;
 
-/// Turns beats into `beats.csv`, `variability.csv`, two charts, and the report's figures and
-/// warnings. Not thread-safe.
+/// Writes the results of an ECG analysis as heartbeats are detected: `beats.csv`,
+/// `variability.csv`, the beat and heart rate charts, and the statistics and warnings for the
+/// report. Not thread-safe.
 final class RhythmResults {
   private final List<String> leads;
   private final double hertz;

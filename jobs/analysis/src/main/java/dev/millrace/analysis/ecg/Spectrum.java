@@ -1,7 +1,8 @@
 package dev.millrace.analysis.ecg;
 
-/// Computes the spectral power of NN intervals in the low and high frequency bands, in ms². It
-/// averages Lomb periodograms, which need no interpolation for excluded intervals.
+/// Computes the spectral power of NN intervals (the times between consecutive normal heartbeats) in
+/// the low and high frequency bands, in ms². It averages the Lomb periodograms of five-minute
+/// windows, which need no interpolation for excluded intervals.
 final class Spectrum {
   private static final double WINDOW_SECONDS = 300;
   private static final double SHORTEST_WINDOW_SECONDS = 120;
@@ -93,7 +94,8 @@ final class Spectrum {
         cosCos += c * c;
         cosSin += c * s;
       }
-      // The JIT vectorizes this loop only without the sums.
+      // This loop is separate from the previous one, because the JIT can only vectorize it without
+      // the sums.
       for (int i = 0; i < intervals; i++) {
         double c = cos[i];
         double s = sin[i];

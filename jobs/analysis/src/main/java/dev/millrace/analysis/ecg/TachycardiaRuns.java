@@ -4,9 +4,14 @@ import dev.millrace.analysis.qrs.Medians;
 import java.util.Arrays;
 import java.util.stream.IntStream;
 
-/// Finds runs of fast beats. Within a run, the short interval is the usual one, so none of its
-/// beats looks early compared with its neighbours. One end of a run must be sudden, and the other
-/// may take a few beats at most. In contrast, exercise and breathing change the rate gradually.
+/// Finds runs of fast heartbeats in a series of RR intervals. They need their own search because
+/// all intervals within a run are short, so none of its beats looks early compared with its
+/// neighbours.
+///
+/// One end of a run must be sudden, and the other may take a few beats at most. In contrast,
+/// exercise and breathing change the rate gradually. For example, the intervals 1.0, 1.0, 0.5, 0.5,
+/// 0.5, 1.0 s contain a run of three beats. Salvos are short runs separated only by single slow
+/// beats.
 final class TachycardiaRuns {
   /// A fast rhythm that lasts for more beats than this is considered the usual rhythm, unless it
   /// starts at full speed.
@@ -27,10 +32,13 @@ final class TachycardiaRuns {
 
   private static final double SLOWEST_SECONDS = 0.6;
 
-  /// One blocked or missed beat makes an interval at most twice as long as the next.
+  /// An interval longer than this multiple of the next may be the slow beat between two salvos. The
+  /// ratio is above 2 because one blocked or missed beat can make an interval up to twice as long
+  /// as the next.
   private static final double SLOW = 2.1;
 
-  /// Among salvos of fast beats, this ratio of two intervals is enough to begin a run.
+  /// Once several salvos have been found in a row, this smaller ratio between an interval and the
+  /// next is enough to begin another.
   private static final double LESS_SLOW = 1.6;
 
   private static final int MAX_SALVO_BEATS = 20;
@@ -44,7 +52,8 @@ final class TachycardiaRuns {
   private static final double RECOVERED = 0.94;
   private static final int MAX_RAMP_BEATS = 20;
 
-  /// Exercise doesn't reach this interval, 130 beats per minute, from one beat to the next.
+  /// The interval at 130 beats per minute. Exercise doesn't raise the rate this far from one beat
+  /// to the next, so such a jump marks a paroxysmal (sudden) tachycardia.
   private static final double PAROXYSMAL_SECONDS = 60.0 / 130;
 
   private final double[] intervals;
@@ -106,7 +115,8 @@ final class TachycardiaRuns {
     }
   }
 
-  /// The beat after the run that begins at `start`, or `start` if none does.
+  /// Returns the index of the first beat after the run that begins at `start`, or `start` if no run
+  /// begins there.
   private int end(int start, double usual) {
     double limit = FAST * usual;
     int end = start;

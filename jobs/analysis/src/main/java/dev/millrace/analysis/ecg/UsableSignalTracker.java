@@ -9,13 +9,17 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// Tracks the parts of an ECG that are unusable. It forwards the beats, and ensures that no RR
-/// interval spans a stretch without a signal.
+/// Tracks the stretches (periods) of an ECG that are unusable, for example because the line is flat
+/// or samples are missing. It sits between the beat detector and the labeller: it forwards the
+/// beats, ensures that no RR interval spans an unusable stretch, and reports long periods without
+/// beats as pauses.
 final class UsableSignalTracker implements QrsFinder.Listener {
-  /// A longer time without a beat is a stretch without a signal, and not an RR interval.
+  /// The longest RR interval. If two beats are further apart, the time between them counts as a
+  /// stretch without a signal.
   static final double LONGEST_INTERVAL_SECONDS = 4;
 
-  /// A recorder may begin or end with a flat line of this length.
+  /// A recorder may pad the start or end of a recording with a flat line. Up to this length, such a
+  /// line is not reported as a pause.
   private static final double FILLED_SECONDS = 10;
 
   static final String NO_BEATS = "no beats";
@@ -27,6 +31,8 @@ final class UsableSignalTracker implements QrsFinder.Listener {
   private long stretchCount;
   private double stretchSeconds;
   private double noisySeconds;
+
+  /// The number of waves that were taken for T waves but may be early beats.
   private long doubtfulWaves;
 
   /// The time of the last beat, or the end of the last gap.
@@ -86,7 +92,7 @@ final class UsableSignalTracker implements QrsFinder.Listener {
     return doubtfulWaves;
   }
 
-  /// Notes that no beat has come until this time.
+  /// Records that no beat occurred between the last beat or gap and `seconds`.
   void advanceTo(double seconds) {
     if (seconds - lastSeconds > LONGEST_INTERVAL_SECONDS) {
       addStretch(lastSeconds, seconds, NO_BEATS);
@@ -101,7 +107,7 @@ final class UsableSignalTracker implements QrsFinder.Listener {
     }
   }
 
-  /// The first stretches without a signal.
+  /// Returns the earliest stretches without a signal, up to the number that a report lists.
   List<EcgSummary.Stretch> stretches() {
     return stretches;
   }

@@ -10,8 +10,8 @@ import java.io.IOException;
 import java.util.List;
 import java.util.function.DoubleFunction;
 
-/// Writes `variability.csv`: the figures of each window that has a beat. An interval belongs to the
-/// window in which it ends. Not thread-safe.
+/// Writes `variability.csv`, which has the heart rate variability statistics of each time window
+/// that contains a beat. An RR interval belongs to the window in which it ends. Not thread-safe.
 final class VariabilityWindows {
   private static final int USUAL_WINDOW_SECONDS = 300;
   private static final String HEADER =

@@ -7,8 +7,8 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 
-/// Runs parts of one task's work on the worker's free slots, and delivers their results in order.
-/// Only the task's thread may call it.
+/// Lets one task run small units of work (*pieces*) in parallel on the worker's idle task slots,
+/// and delivers their results in order. Only the task's thread may call it.
 ///
 /// The task's thread runs any piece that no other thread has taken. A result is delivered once a
 /// fixed number of later pieces have been added. Nothing therefore depends on the number of slots,

@@ -16,8 +16,11 @@ import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
-/// The files of one recording's result. Any number of them can be written at the same time. They
-/// are published after the analysis has ended. Not thread-safe.
+/// Collects the result files of one recording's analysis. Any number of files can be written at the
+/// same time. They are buffered, and published after the analysis has ended. Not thread-safe.
+///
+/// It also gives the analysis temporary buffers, a cancellation check, and queues that run small
+/// units of work (*pieces*) on the worker's idle task slots.
 public final class Output implements Closeable {
   /// The maximum number of pieces that one parallel stream of work has in progress.
   private static final int PARALLEL_PIECES = 4;
@@ -36,8 +39,11 @@ public final class Output implements Closeable {
   /// @param discardFile removes that file from the result
   public record Store(Consumer<String> beginFile, OutputStream stream, Runnable discardFile) {}
 
+  /// Creates an empty result.
+  ///
   /// @param check throws when the work is cancelled
-  /// @param assistance works like [dev.millrace.program.TaskContext#offerToIdleSlot]
+  /// @param assistance asks the worker to run work on an idle slot, like
+  ///   [dev.millrace.program.TaskContext#offerToIdleSlot]
   public Output(Runnable check, Consumer<BooleanSupplier> assistance) {
     this.check = check;
     this.queue = new WorkQueue(assistance);

@@ -5,10 +5,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
-/// The files of one recording.
+/// The files of one recording from a patient monitor.
 ///
-/// @param main the table, the EDF file or the WFDB header
-/// @param siblings finds another file of the same folder by its name
+/// @param main the main file, which is a table, an EDF file or a WFDB header
+/// @param siblings looks up another file in the same folder by name
 public record Recording(Source main, Function<String, Optional<Source>> siblings) {
   /// A recording of these files. The first is the main one.
   public static Recording of(List<Source> files) {

@@ -10,7 +10,9 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// The pieces of one task that no thread has taken yet. Thread-safe.
+/// Holds the units of work (*pieces*) that a task has submitted through [OrderedWork], until the
+/// task's own thread or a helper thread runs them. Helper threads borrow the worker's idle task
+/// slots. Thread-safe.
 final class WorkQueue {
   /// How long a helper thread waits for a piece before it releases its slot.
   private static final int IDLE_MILLIS = 5;
@@ -24,9 +26,10 @@ final class WorkQueue {
     this.assistance = assistance;
   }
 
-  /// Adds a piece, and asks for a free slot.
+  /// Adds a piece, and asks the worker for an idle slot on which to run it.
   ///
-  /// @param urgent whether the next piece of its kind has to wait for it
+  /// @param urgent whether to put the piece at the front of the queue, because the next piece in
+  ///   its sequence can't start until it has finished
   void add(FutureTask<?> piece, boolean urgent) {
     if (urgent) {
       waiting.addFirst(piece);

@@ -24,8 +24,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// One task that reads all files of a recording, and writes the files of its result. See decision
-/// 48.
+/// Runs the analysis of one recording on a worker, as a single task that reads all of the
+/// recording's files and writes the result files. See decision 48.
+///
+/// @param template the settings that describe how to read and check the recording
+/// @param script the user's own script that runs after the built-in analysis, if the template has
+///   one
 record AnalyseCall(Template template, Optional<Script> script) implements Call {
   @Override
   public Call with(Script other) {

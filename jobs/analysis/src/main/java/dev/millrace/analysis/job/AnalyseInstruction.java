@@ -13,7 +13,8 @@ import dev.millrace.program.Instruction;
 import java.util.List;
 import java.util.Optional;
 
-/// Analyses one recording, whose files are the inputs of the job.
+/// The built-in instruction `recording`, which analyses one recording from a patient monitor. The
+/// job's inputs are the files of that recording.
 public final class AnalyseInstruction implements Instruction {
   private static final InstructionInfo INFO =
       new InstructionInfo(
@@ -43,8 +44,9 @@ public final class AnalyseInstruction implements Instruction {
     return INFO;
   }
 
-  /// The version increases with [Report#CHECKS], so a result that a rule still has to recompute is
-  /// never shown as "nothing stands out".
+  /// Returns the version of this instruction's behaviour. It increases with [Report#CHECKS], so an
+  /// outdated result that a rule still has to recompute is never shown with the outcome "nothing
+  /// stands out".
   @Override
   public long semantics() {
     return Report.CHECKS + 2L;

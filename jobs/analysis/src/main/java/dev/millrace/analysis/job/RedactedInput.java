@@ -8,9 +8,10 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 
-/// The redacted form of a recording that may be sent to a volunteer's PC.
+/// A task's input with the recording's files replaced by their redacted form, which may be sent to
+/// a volunteer (a PC outside the cluster that contributes CPU time). See [Redaction].
 ///
-/// @param files one file for each segment
+/// @param files one redacted file for each input segment
 record RedactedInput(List<Segment> segments, List<Source> files) implements PieceInput {
   /// Redacts a recording, or returns nothing if it must stay in the cluster.
   static Optional<PieceInput> of(

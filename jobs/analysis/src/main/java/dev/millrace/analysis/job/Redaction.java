@@ -12,7 +12,9 @@ import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Optional;
 
-/// Decides what a volunteer may see of a recording.
+/// Decides whether, and in what form, a recording may be sent to a volunteer (a PC outside the
+/// cluster that contributes CPU time). Signal files are sent in redacted form. A table is sent
+/// unchanged if it is anonymous, and otherwise stays in the cluster.
 public final class Redaction {
   private static final int FIRST_LINES = 2000;
 

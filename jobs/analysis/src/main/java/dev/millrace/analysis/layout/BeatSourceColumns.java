@@ -28,7 +28,13 @@ import java.util.stream.DoubleStream;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/// Finds the columns from which beats come: the leads of an ECG, or else a list of intervals.
+/// Finds the columns of a table from which heartbeats can be derived: the leads of an ECG or, if
+/// there are none, a column of RR intervals (the times between beats). This is one step in
+/// detecting a table's `Layout`.
+///
+/// @param scan the table's header, first rows and column statistics
+/// @param timing the table's clock and sampling rate
+/// @param warnings receives any guesses that were made, and the reasons why a column was not used
 record BeatSourceColumns(TableScan scan, Timing timing, Consumer<Warning> warnings) {
   private static final int PROBE_SECONDS = 20;
   private static final int MAX_PROBE_SAMPLES = 100_000;
@@ -36,7 +42,8 @@ record BeatSourceColumns(TableScan scan, Timing timing, Consumer<Warning> warnin
   private static final int MIN_BEATS = 8;
   private static final Pattern BEAT_LABEL = Pattern.compile("(?i).{0,3}|normal|sinus|beat");
 
-  /// Returns how each such column is used, keyed by column index.
+  /// Returns the lead or interval columns, as a map from column index to the way the column is
+  /// used.
   Map<Integer, Field.Use> find(Runnable check) throws IOException {
     Template template = scan.template();
     if (template.method().equals(Optional.of(Template.Method.VITALS))) {
@@ -185,8 +192,14 @@ record BeatSourceColumns(TableScan scan, Timing timing, Consumer<Warning> warnin
   }
 
   /// Whether a column has exactly one interval per beat. A monitor may instead write its latest
-  /// interval every second, which misses some beats and repeats others. The intervals must
-  /// therefore add up to the elapsed time.
+  /// interval every second, which misses some beats and repeats others. The column is accepted in
+  /// three cases:
+  ///
+  /// First, the table's clock is itself derived from the intervals. Second, more than a third of
+  /// the intervals equal the time since the previous row to within 2 ms, and either the column's
+  /// name indicates intervals or the row spacing varies. Third, the name indicates intervals, they
+  /// add up to the elapsed time to within 10 %, and either the row spacing varies or some cells
+  /// hold several intervals.
   private boolean hasEachBeat(int column) {
     double unit = scan.intervalUnit(column).orElseThrow().unitMicros();
     double[] values = scan.sample().cells(column).mapToDouble(BeatSourceColumns::sum).toArray();

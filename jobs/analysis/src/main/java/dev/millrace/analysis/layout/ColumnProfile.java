@@ -11,8 +11,9 @@ import java.util.function.DoublePredicate;
 import java.util.regex.Pattern;
 import java.util.stream.DoubleStream;
 
-/// Statistics about the first non-empty cells of one column or item, used to infer its type and
-/// meaning. Not thread-safe.
+/// Statistics about the first non-empty cells of one column, used to infer its type and meaning. In
+/// a table with one row per measurement, there is a profile for each item (kind of measurement)
+/// instead. Not thread-safe.
 final class ColumnProfile {
   private static final int MAX_CELLS = 2000;
   private static final int MAX_VALUES = 256;
@@ -112,7 +113,8 @@ final class ColumnProfile {
     }
   }
 
-  /// Whether later cells could still show the type, or the meaning of `N`.
+  /// Whether the cells so far leave the type undetermined: there have been no numbers, and no text
+  /// other than the ambiguous `N` (see `onlyN`).
   boolean open() {
     return numbers + pairs == 0 && !otherText;
   }
@@ -153,7 +155,7 @@ final class ColumnProfile {
     return unit;
   }
 
-  /// The first numbers that are not codes.
+  /// Returns the first positive numbers, excluding the placeholders in `CODES`.
   DoubleStream values() {
     return Arrays.stream(values, 0, kept);
   }

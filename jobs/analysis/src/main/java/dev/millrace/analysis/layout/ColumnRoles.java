@@ -15,7 +15,10 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/// Identifies the columns that hold the person, and the name, value and unit of a measurement.
+/// Identifies the role of each special column in a table of vital signs, from the column names and
+/// a sample of rows. Settings in the template take precedence. Any table may have time, person and
+/// device columns. A table with one row per measurement also has a "channel" column that names the
+/// measurement (such as `HR`), a value column and perhaps a unit column.
 record ColumnRoles(Sample sample, Template template) {
   private static final Pattern PERSON =
       Pattern.compile(

@@ -12,8 +12,10 @@ import java.util.stream.Stream;
 /// One vital sign or other item of data in a table, together with its rules.
 ///
 /// @param source the field's name in the file
+/// @param column the field's name, unit and limits, in the form that a template uses
 /// @param scale converts a number in the file to the column's unit
-/// @param listed whether the template lists the field under the name that the file uses
+/// @param listed whether the template (the analysis settings) lists the field under the name that
+///   the file uses
 public record Field(String source, Column column, Use use, Scale scale, boolean listed) {
   private static final String PART = "(\\d{1,3}(?:\\.\\d+)?|-{1,3})";
   private static final Pattern PRESSURES =
@@ -37,7 +39,7 @@ public record Field(String source, Column column, Use use, Scale scale, boolean 
     WAVE,
     MILLISECOND_INTERVALS,
     SECOND_INTERVALS,
-    /// The field numbers the rows, so two rows can be duplicates although it differs.
+    /// A row counter. It is ignored when checking whether two rows are duplicates.
     ROW_NUMBER;
 
     public boolean intervals() {

@@ -11,10 +11,14 @@ import java.util.Map;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
-/// The fields of one table, each with a unique name. A field is identified by its index in `all`.
+/// The fields (vital signs and other items of data) of one table, each with a unique name. A field
+/// is identified by its index in `all`. One column can yield several fields, as a blood pressure of
+/// `120/80` does.
 ///
-/// @param ofColumns the fields of each column that has no role, in table order
-/// @param ofItems the fields of each item, in a table that has one row per measurement
+/// @param ofColumns the field indexes for each column that has no role such as time or person, in
+///   table order
+/// @param ofItems the field indexes for each measurement name and unit, in a table that has one row
+///   per measurement
 public record Fields(
     List<Field> all,
     Map<Integer, List<Integer>> ofColumns,

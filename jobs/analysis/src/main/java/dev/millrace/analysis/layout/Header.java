@@ -4,11 +4,13 @@ import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/// Records which columns of a table hold the time, the person and the measurement.
+/// Records which columns of a table hold the time, the person and the measurement. Columns are
+/// given by index.
 ///
 /// @param key the additional columns that distinguish two measurements
 /// @param channel the column that names the measurement; -1 unless the table has one row per
 ///   measurement
+/// @param value the column of measured values in such a table
 /// @param unit the column of units in such a table; -1 if there is none
 public record Header(
     List<String> names,

@@ -42,7 +42,8 @@ record Heading(String written, String name, Optional<String> unit) {
         : new Heading(written, name, Optional.of(other.replaceAll("[\\[\\]()]", "")));
   }
 
-  /// The words of the name, with those in brackets unless they are a unit. `min` may be a minimum.
+  /// Returns the words of the name, including any text in brackets unless that is a known unit. The
+  /// units `min` and `s` are kept as words, because `min`, for example, may mean a minimum.
   NameWords words() {
     return NameWords.of(
         unit.flatMap(Units::known).filter(known -> !known.matches("min|s")).isPresent()
@@ -55,7 +56,7 @@ record Heading(String written, String name, Optional<String> unit) {
     return folded.equals(Column.fold(name)) || folded.equals(Column.fold(written));
   }
 
-  /// Whether the folded name matches.
+  /// Whether the name matches a pattern, after it has been normalized by `Column.fold`.
   boolean matches(Pattern names) {
     return names.matcher(Column.fold(name)).matches();
   }

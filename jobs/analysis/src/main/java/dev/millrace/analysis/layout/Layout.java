@@ -25,8 +25,11 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 
-/// The detected structure of a table: everything that must be known before its first row is
-/// analysed. Once constructed, it may be read by any thread.
+/// The detected structure of a table of vital signs: which columns hold the time, the person and
+/// the measurements, and how to read them. It is determined before the first row is analysed, from
+/// the file's contents and the template (the user's analysis settings). Anything ambiguous becomes
+/// a `FormatQuestion`, a question for the user. Once constructed, a layout may be read by any
+/// thread.
 public final class Layout {
   /// Above this sampling rate, a table is considered to contain waveforms.
   private static final double FASTEST_TREND_HERTZ = 10;
@@ -38,10 +41,11 @@ public final class Layout {
 
   /// How far to keep reading a table while its layout is still undetermined.
   public enum Depth {
-    /// The table is read until the questions are known. Columns that are empty so far count as
-    /// numbers.
+    /// Read only far enough to know which questions to ask the user. Columns that are empty so far
+    /// count as numeric.
     QUESTIONS,
-    /// The table is read until all columns and items are known.
+    /// Read until the types of all columns are known. A table with one row per measurement is read
+    /// to the end, to find all its items (the kinds of measurement).
     COMPLETE
   }
 
@@ -96,6 +100,7 @@ public final class Layout {
   /// Detects the layout from a table's first rows, reading further only while something is
   /// undetermined.
   ///
+  /// @param written opens the rows as they are written in the file
   /// @param check throws when the work is cancelled
   public static Layout detect(
       String file, Rows.Opener written, Template template, Depth depth, Runnable check)
@@ -114,7 +119,8 @@ public final class Layout {
     }
   }
 
-  /// The layout with the columns of all headers, for a table that has thrown [Table.MoreColumns].
+  /// Detects the layout again, using the columns of every header in the file. Call this after
+  /// reading threw [Table.MoreColumns] because a later header added columns.
   public Layout withAllColumns(Runnable check) throws IOException {
     return new Layout(
         TableScan.of(
@@ -273,7 +279,8 @@ public final class Layout {
         && scan.intervalUnit(column).isPresent();
   }
 
-  /// Fails unless the table can be analysed.
+  /// Throws an exception if the table can't be analysed: questions are unanswered, a required
+  /// column is missing, or no column is numeric.
   public void check() {
     if (!questions.isEmpty()) {
       throw new AmbiguousFileException(scan.file(), questions);
@@ -324,7 +331,8 @@ public final class Layout {
     return scan.header();
   }
 
-  /// The timing of the rows, unless the persons or the clock are in doubt.
+  /// Returns the timing of the rows, or empty if the user must first answer a question about the
+  /// persons or the clock.
   public Optional<Timing> timing() {
     return timing;
   }

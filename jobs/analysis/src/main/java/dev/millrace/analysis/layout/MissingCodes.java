@@ -39,7 +39,7 @@ public final class MissingCodes {
     return Double.isNaN(number) && texts.contains(cell.toLowerCase(Locale.ROOT));
   }
 
-  /// The codes that are numbers.
+  /// Returns the missing-value codes that are numbers.
   public DoubleStream numbers() {
     return DoubleStream.of(numbers);
   }

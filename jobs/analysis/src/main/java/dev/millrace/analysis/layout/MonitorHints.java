@@ -13,6 +13,8 @@ import java.util.regex.Pattern;
 record MonitorHints(Template template) implements HeaderHints {
   private static final Pattern ANY_TIME = Pattern.compile("(?:date)?time(?:stamp)?|zeit");
 
+  /// Whether `name` is that of the time column: the one set in the template, or else any recognized
+  /// name for a time or date.
   @Override
   public boolean expects(String name) {
     Heading heading = Heading.of(name);
@@ -37,6 +39,8 @@ record MonitorHints(Template template) implements HeaderHints {
     return Units.known(cell).isPresent();
   }
 
+  /// Returns a normalized form of a column's name and unit, so that different spellings of the same
+  /// column compare as equal.
   @Override
   public String key(String name) {
     Heading heading = Heading.of(name);

@@ -28,11 +28,14 @@ public final class OtherFormats {
           new Format("JSON", "json|ndjson", "^[^\\w#]{0,4}(?:\\[\\s*)?\\{\\s*\""),
           new Format("PDF", "pdf", "^%PDF"));
 
+  /// An unsupported format. `endings` is a regular expression for its file extensions, and `start`
+  /// is one for the first bytes of a file.
   private record Format(String name, String endings, String start) {}
 
   private OtherFormats() {}
 
-  /// Opens a file as a table, unless it has one of these formats.
+  /// Opens a file as a table. Throws `UnreadableTableException` if the file is in one of the
+  /// unsupported formats.
   public static Rows.Opener openTable(Source file, Template template) throws IOException {
     Optional<String> format = of(file);
     if (format.isPresent()) {
@@ -44,13 +47,13 @@ public final class OtherFormats {
     return TableFile.of(file, template.dialect().orElse(Dialect.UNKNOWN));
   }
 
-  /// Whether a file has the ending of one of these formats.
+  /// Whether a file name has the extension of one of the unsupported formats.
   public static boolean hasEnding(String fileName) {
     return FORMATS.stream()
         .anyMatch(format -> fileName.matches("(?is).*\\.(?:" + format.endings() + ")"));
   }
 
-  /// The format of a file, by its first bytes.
+  /// Identifies an unsupported format from a file's first bytes, and returns its name.
   public static Optional<String> of(Source file) {
     String head = new String(file.bytes(0, HEAD_BYTES), ISO_8859_1);
     // UTF-16 markup can be matched as ASCII once its zero bytes are removed.

@@ -22,11 +22,13 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /// Finds the columns that might identify different persons, in a table that has no known person
-/// column.
+/// column. The analysis asks the user about these columns instead of treating all rows as one
+/// person's.
 ///
-/// Any column of recurring words or long numbers is a candidate. A column of small numbers, or one
-/// whose name suggests something else, needs more evidence: it must distinguish rows with the same
-/// time, or the time or a vital sign must jump when its value changes.
+/// Any *label* column, which holds recurring words or long numbers, is a candidate. A column of
+/// small numbers, or one whose name suggests something else, needs more evidence: it must
+/// distinguish rows with the same time, or the time or a vital sign must jump when its value
+/// changes.
 record PersonColumnCandidates(Sample sample, Template template, Header header) {
   private static final Pattern NO_PERSON =
       Pattern.compile(
@@ -40,7 +42,8 @@ record PersonColumnCandidates(Sample sample, Template template, Header header) {
   private static final Pattern SMALL_NUMBER = Pattern.compile("\\d{1,4}(?:\\.0)?");
   private static final Pattern LONG_NUMBER = Pattern.compile("\\d{5,}(?:\\.0)?");
 
-  /// A jump is this many times the usual change from one row to the next.
+  /// A change counts as a jump if it exceeds this multiple of the mean change between rows with the
+  /// same label.
   private static final double JUMP = 3;
 
   private static final int MAX_CHOICES = 5;
@@ -64,7 +67,8 @@ record PersonColumnCandidates(Sample sample, Template template, Header header) {
     }
   }
 
-  /// The columns of labels that have one value in all the first rows, and may have another later.
+  /// Returns the label columns whose value is constant in the first rows. Such a column may still
+  /// change later in the file.
   List<Integer> constant() {
     return labels()
         .filter(i -> sample.distinct(i) == 1 && !isAboutOther(i))
@@ -89,7 +93,8 @@ record PersonColumnCandidates(Sample sample, Template template, Header header) {
                 .toList()));
   }
 
-  /// The columns in which nearly each row has a word or a whole number that is not a measurement.
+  /// Returns the columns in which at least 90% of the rows have a word or a whole number that is
+  /// not a measurement.
   private Stream<Integer> labels() {
     var missing = new MissingCodes(template);
     Predicate<String> isLabel =

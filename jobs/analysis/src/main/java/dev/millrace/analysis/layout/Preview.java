@@ -12,11 +12,14 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Shows how the first rows of a table are interpreted, so that the user can check it.
+/// Shows how the first rows of a table are interpreted, so that the user can check the
+/// interpretation before running an analysis.
 ///
 /// @param times the times of the first rows, formatted as in the results; empty while the clock is
 ///   ambiguous
 /// @param entries the first columns and, in a table with one row per measurement, the first items
+///   (kinds of measurement, such as heart rate)
+/// @param moreEntries the number of columns and items omitted from `entries`
 /// @param failure the reason that the analysis will fail, if the first rows already show one
 public record Preview(
     List<String> times,

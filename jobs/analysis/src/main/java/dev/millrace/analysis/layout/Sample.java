@@ -74,19 +74,21 @@ record Sample(String file, List<Heading> headings, List<List<String>> rows, List
     return cells(column).distinct().count();
   }
 
-  /// Whether more than half of the first filled cells pass a test.
+  /// Whether more than half of the first 50 non-empty cells of a column pass a test.
   boolean mostly(int column, Predicate<String> test) {
     List<String> first = cells(column).filter(cell -> !cell.isEmpty()).limit(FIRST_CELLS).toList();
     return first.stream().filter(test).count() * 2 > first.size();
   }
 
-  /// Whether each row has one of a few labels.
+  /// Whether a column looks like a repeating label: no cell is empty, and each value occurs at
+  /// least twice on average.
   boolean repeats(int column) {
     return distinct(column) * 2 <= rows.size() && cells(column).noneMatch(String::isEmpty);
   }
 
-  /// Whether many rows share their time and series with another row, and this column tells them
-  /// apart.
+  /// Whether this column tells apart rows that have the same time and series (person, key and
+  /// channel). Without the column, there must be at most 80 % as many distinct keys as distinct
+  /// rows. With it, there must be at least 95 %.
   boolean separates(Header header, int column) {
     long different = rows.stream().distinct().count();
     return keys(header, _ -> "") * 10 <= different * 8

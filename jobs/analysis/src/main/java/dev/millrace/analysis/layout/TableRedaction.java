@@ -9,9 +9,9 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 
-/// Decides whether a table may leave the cluster. A table that identifies persons never may: a
-/// damaged row can have a name in any of its cells, so redacting particular columns would not be
-/// safe.
+/// Decides whether a table is anonymous enough to be sent outside the cluster. A table that
+/// identifies persons is never sent: a damaged row can have a name in any of its cells, so
+/// redacting particular columns would not be safe.
 public final class TableRedaction {
   private TableRedaction() {}
 

@@ -14,11 +14,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/// Everything that was read from a table in order to decide its layout: the title, a sample of
-/// rows, the header and the column profiles.
+/// Everything that was read from a table in order to decide what its columns mean: the title, a
+/// sample of rows, the header and the column profiles.
 ///
-/// @param measured the columns of a wide table that hold measurements: those that have no role, and
-///   are not IDs or additional times
+/// @param measured the columns that hold measurements, if the table is *wide* (it has one column
+///   per vital sign). These are the columns that have no role such as time or person, and are not
+///   IDs or additional times
 record TableScan(
     Table table,
     Template template,
@@ -60,6 +61,8 @@ record TableScan(
             .toList());
   }
 
+  /// Whether a column is not a measurement: it is an ID, an additional time column, or a
+  /// generically named column that looks like a row number or a timestamp.
   private static boolean isAuxiliary(Sample sample, int column) {
     Heading heading = sample.heading(column);
     boolean rises = sample.steps(column, step -> step >= 0) > 0.95;
@@ -89,13 +92,13 @@ record TableScan(
     return measured.stream().filter(i -> scanner.column(i).hasNumbers()).toList();
   }
 
-  /// The name that says the most about a column.
+  /// Returns the column's name, or the file name if that is more informative.
   String bestName(int column) {
     return hint(column).orElse(sample.heading(column).name());
   }
 
-  /// Whether other columns show that the short name of a sign means something else: HF beside LF is
-  /// a band of the spectrum, and PR beside QRS is a duration.
+  /// Whether neighbouring columns show that an abbreviation does not mean the vital sign that it
+  /// usually does. `HF` next to `LF` is a frequency band, and `PR` next to `QRS` is a duration.
   boolean isHomonym(int column) {
     Pattern neighbour = HOMONYMS.get(Column.fold(sample.heading(column).written()));
     return neighbour != null && !sample.named(neighbour).isEmpty();

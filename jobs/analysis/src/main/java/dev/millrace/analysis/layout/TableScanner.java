@@ -13,8 +13,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
-/// Reads a table until its decimal mark, its clock and the content of each column are known. Not
-/// thread-safe.
+/// Scans a table during layout detection, until it knows the decimal mark, the time format and the
+/// type of each column. It keeps a `ColumnProfile` (cell statistics) for each column or, in a table
+/// with one row per measurement, for each item (kind of measurement). Not thread-safe.
 final class TableScanner {
   private final Table table;
   private final Header header;
@@ -103,7 +104,7 @@ final class TableScanner {
     return clock;
   }
 
-  /// The profile of a column that has no role.
+  /// Returns the profile of a column that has no special role, such as time or person.
   ColumnProfile column(int column) {
     return Objects.requireNonNull(columns.get(column));
   }

@@ -12,9 +12,11 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 
-/// A template proposed for a file, with the questions that the file leaves open.
+/// An analysis template (the settings for reading and checking a recording) proposed from a file's
+/// contents.
 ///
 /// @param template the proposed template, which omits any settings that are ambiguous
+/// @param questions the questions that the user must answer to determine those settings
 /// @param preview present only if the file is a table whose columns were identified
 public record TemplateProposal(
     Template template, List<FormatQuestion> questions, Optional<Preview> preview) {
@@ -22,7 +24,8 @@ public record TemplateProposal(
   /// small enough.
   private static final int MAX_COLUMNS = 256;
 
-  /// Completes a template from a table.
+  /// Proposes a template by filling in the settings that `given` lacks from the file's detected
+  /// layout.
   ///
   /// @throws UnreadableTableException when the file is not a table
   public static TemplateProposal of(Source file, Template given, Layout.Depth depth)

@@ -100,6 +100,9 @@ public record TimeColumns(List<Integer> columns, List<String> suffixes) {
     return suffixes.equals(List.of("")) || suffixes.equals(List.of(" ", ""));
   }
 
+  /// Returns the time columns that the template specifies. If it specifies none, scores each
+  /// candidate by its name, its contents and how well it tells the rows apart, and returns the
+  /// best, or `NONE`.
   static TimeColumns find(Sample sample, Optional<Template.Timing> stated) {
     Optional<Integer> statedDate = stated.flatMap(Template.Timing::date).map(sample::stated);
     int date =
@@ -222,7 +225,8 @@ public record TimeColumns(List<Integer> columns, List<String> suffixes) {
     if (!hasPlainName(heading)
         && sample.rows().size() >= MIN_RISING_ROWS
         && sample.distinct(column) == 1) {
-      // A number that is the same in all rows describes the stay, like a time of admission.
+      // A number that is the same in all rows, such as a time of admission, describes the hospital
+      // stay and isn't the time of the row.
       return 0;
     }
     if (named > 0) {
@@ -232,7 +236,7 @@ public record TimeColumns(List<Integer> columns, List<String> suffixes) {
       boolean numbers = sample.mostly(column, cell -> Quantity.of(cell).isPresent());
       boolean unreadable =
           hasPlainName(heading) || sample.mostly(column, cell -> cell.matches(".*\\d.*"));
-      // T may be a temperature.
+      // A column named `T` whose values go both up and down is taken for a temperature.
       return heading.is("t") && falls ? 0 : numbers ? named + 1 : unreadable ? 1 : 0;
     }
     boolean rises =
@@ -265,6 +269,7 @@ public record TimeColumns(List<Integer> columns, List<String> suffixes) {
     return wraps;
   }
 
+  /// Finds a time that is split across several columns, such as year, month, day and hour.
   private static Optional<TimeColumns> inParts(Sample sample, int date) {
     List<Integer> parts =
         PARTS.stream()

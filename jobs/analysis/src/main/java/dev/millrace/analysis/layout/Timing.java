@@ -26,10 +26,13 @@ import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// The clock of a table, and the times that it yields for the first rows.
+/// Determines how a table's rows are timed: by a time column, by a sampling rate, or by adding up
+/// the intervals between heartbeats. It also holds the resulting times of the first rows.
 ///
-/// @param columns the columns that the clock reads
-/// @param micros the time of each sampled row, or [DateText#NONE]
+/// @param clock describes how to compute each row's time
+/// @param columns the columns from which the time is read
+/// @param sampling the sampling rate, as stated or as estimated from the first rows
+/// @param micros the time of each of the first rows, or [DateText#NONE]
 public record Timing(RowClock clock, TimeColumns columns, SampleClock sampling, List<Long> micros) {
   private static final Pattern WAVE = Pattern.compile(".*(?:ppg|pleth|volt|wave).*");
 

@@ -17,9 +17,10 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/// The metadata found in the title lines above a table's data.
+/// The metadata found in the title lines above a table's data, such as `Sampling rate: 250 Hz`.
 ///
 /// @param rows the number of rows that look like data but belong to the title
+/// @param perSecond the sampling rate
 /// @param start the date and time of the first sample
 /// @param names the column names, for a table without a header
 /// @param unit the unit of such a table's only column, or empty
@@ -90,7 +91,8 @@ record Title(
           .filter(Matcher::find)
           .forEach(match -> names.add(match.group(1)));
     }
-    // The sensors' columns come after those of the device itself.
+    // If the title lists sensors, their names replace the last column names, because the sensors'
+    // columns come after the device's own.
     List<String> sensors = list(lines, SENSORS);
     for (int i = 1; i <= Math.min(sensors.size(), names.size()); i++) {
       names.set(names.size() - i, sensors.get(sensors.size() - i));
@@ -155,7 +157,8 @@ record Title(
         .toList();
   }
 
-  /// The headings of a table. A column without a name is called by its position.
+  /// Returns the table's column headings. An unnamed column is named after its position, such as
+  /// `column 3`.
   List<Heading> headings(Table table) {
     int width = table.names().size();
     List<String> written =

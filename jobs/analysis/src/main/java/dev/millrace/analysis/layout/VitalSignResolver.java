@@ -18,9 +18,11 @@ import java.util.regex.Pattern;
 import java.util.stream.DoubleStream;
 import java.util.stream.Stream;
 
-/// Decides which vital sign a column or item represents, and in which unit. A name that is only
-/// partly recognized is accepted only if the values are plausible for that sign.
+/// Decides which vital sign a table column represents, and in which unit. In a table with one row
+/// per measurement, it does the same for each item (measurement name). A name that is only partly
+/// recognized is accepted only if the values are plausible for that sign.
 ///
+/// @param template the analysis settings, which list the known signs with their units and ranges
 /// @param warnings receives any assumptions that were made
 record VitalSignResolver(Template template, Consumer<Warning> warnings) {
   /// Matches the names of wearable devices, whose temperature readings are far below that of a
@@ -101,7 +103,8 @@ record VitalSignResolver(Template template, Consumer<Warning> warnings) {
     return List.of(accept(heading, found.get(), field.get(), profile, sure));
   }
 
-  /// Warns of what was assumed about a sign, and returns its field.
+  /// Reports any assumptions that were made in identifying a vital sign, and returns the field to
+  /// use for it.
   private Field accept(
       Heading heading, Column sign, Field field, ColumnProfile profile, boolean sure) {
     boolean unusual = isStandard(sign) && isFarTooLow(field, profile);
@@ -190,7 +193,8 @@ record VitalSignResolver(Template template, Consumer<Warning> warnings) {
         listed);
   }
 
-  /// Returns the field of a sign, or nothing if the unit or the values are not those of the sign.
+  /// Returns the field for a vital sign, with any unit conversion that it needs. Returns empty if
+  /// the column's unit or values don't fit that sign.
   private Optional<Field> inUnit(
       Heading heading, Column sign, ColumnProfile profile, boolean listed) {
     Optional<String> written = withoutUnit(heading).unit();

@@ -6,14 +6,14 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Removes waves that were detected as beats only because no real beat is nearby: the P waves and
-/// noise during a ventricular standstill (asystole). An instance follows one lead from block to
-/// block. Not thread-safe.
+/// noise during a ventricular standstill (asystole). An instance processes the successive blocks of
+/// samples of one ECG lead. Not thread-safe.
 ///
 /// The detector adapts to the largest nearby waves, so that it can follow a lead whose amplitude
-/// drops. Each run of weak waves is therefore compared with the beats on either side of it. See
-/// `docs/design/analysis.md`.
+/// drops. Each run of weak waves is therefore compared with a `BeatModel` built from the beats on
+/// either side of it. See `docs/design/analysis.md`.
 final class AsystoleFilter {
-  /// A wave is weak below this share of the strength of the beats beside it.
+  /// A wave is weak if its strength is below this fraction of that of the neighbouring beats.
   private static final double WEAK = 0.5;
 
   /// Weak waves in a shorter period are kept, because removing them would not create a pause.

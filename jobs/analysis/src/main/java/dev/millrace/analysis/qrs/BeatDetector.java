@@ -4,13 +4,15 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/// Decides which candidates of a block are beats.
+/// Decides which of the candidate waves in one ECG lead are heartbeats. It works on one block (a
+/// section of up to five minutes) at a time. [Candidate] explains the terms *strength*,
+/// *sharpness*, *level* and *background*.
 ///
 /// Each candidate has a score, which is positive if it looks like a beat. Each interval between two
 /// chosen candidates has a cost. Dynamic programming finds the sequence with the best total. It
 /// runs twice. The first pass knows only the strengths. The second also knows the strength, the
 /// shapes and the rhythm of the beats that the first pass found nearby. So a weak wave is accepted
-/// where a beat is due, and a strong wave of an unknown shape is refused where none is due.
+/// where a beat is due, and a strong wave of an unknown shape is rejected where none is due.
 final class BeatDetector {
   /// The refractory period, which is the minimum time between two beats.
   static final double REFRACTORY_SECONDS = 0.2;
@@ -32,12 +34,13 @@ final class BeatDetector {
   private static final double MIN_LIKENESS = 0.7;
   private static final double LIKENESS_WEIGHT = 4;
 
-  /// A wave is blunt below this share of the sharpness of the beats nearby.
+  /// A wave's score is reduced if its sharpness is below this fraction of the sharpness of nearby
+  /// beats.
   private static final double BLUNT = 0.8;
 
   private static final double BLUNT_WEIGHT = 2;
 
-  /// Intervals between these multiples of the usual one cost nothing.
+  /// An interval has no cost if it is between `SHORT` and `LONG` times the usual interval.
   private static final double SHORT = 0.6;
 
   private static final double LONG = 1.3;
@@ -62,7 +65,8 @@ final class BeatDetector {
   private static final double AFTER_STRENGTH = 0.6;
   private static final double AFTER_WEIGHT = 4;
 
-  /// Noise stays below this ratio of strength to background, and below this correlation.
+  /// Detections are discarded as noise where their ratio of strength to background is below
+  /// `NOISE_CONTRAST`, and their correlation with the preceding beats is below `NOISE_LIKENESS`.
   private static final double NOISE_CONTRAST = 2.5;
 
   private static final double NOISE_LIKENESS = 0.9;
@@ -266,7 +270,8 @@ final class BeatDetector {
     return ratio > 1 ? StrictMath.log(ratio) : 0;
   }
 
-  /// Leaves out the stretches in which the waves neither stand out nor resemble each other.
+  /// Removes the detections in sections where the waves neither stand out from the background nor
+  /// resemble each other.
   private static List<Candidate> withoutNoise(List<Candidate> beats) {
     double[] contrasts = new double[beats.size()];
     Arrays.setAll(contrasts, i -> beats.get(i).strength() / beats.get(i).background());

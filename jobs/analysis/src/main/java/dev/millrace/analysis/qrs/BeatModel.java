@@ -3,23 +3,29 @@ package dev.millrace.analysis.qrs;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/// A model of some beats and their P waves, used to distinguish small beats from other small waves.
+/// The typical shape of a set of reference heartbeats and their P waves. It is used to decide
+/// whether much weaker waves in the same ECG lead are small beats, or only P waves or noise.
+///
+/// A wave's *frequency* is `Shape.hertz`, which is higher for narrower waves.
 final class BeatModel {
-  /// Correlation thresholds. Waves are of one kind if they correlate with their median by
-  /// `ONE_KIND`, and have the same form at `SAME_FORM`.
+  /// Correlation thresholds. Waves are considered to be of one kind if their correlation with their
+  /// median shape reaches `ONE_KIND`. A wave has the same form as the reference beats if its
+  /// correlation with them reaches `SAME_FORM`.
   private static final double ONE_KIND = 0.8;
 
   private static final double SAME_FORM = 0.98;
 
-  /// The model's beats are trusted not to be artefacts if most reach this correlation with two
-  /// others.
+  /// The reference beats are trusted not to be artefacts if most of them reach this correlation
+  /// with two other beats.
   private static final double RECURRING = 0.93;
 
-  /// The greatest [Shape#distance] of a P wave from those of the beats.
+  /// A wave is treated as a P wave only if its [Shape#distance] from the P waves of the reference
+  /// beats is below this limit.
   private static final double SAME_P = 0.6;
 
-  /// Other waves are removed only if they are weaker than this fraction of a beat, and occur in a
-  /// run of at least `MIN_FAINT_WAVES`.
+  /// A wave that doesn't match the reference P waves is always kept if it is stronger than this
+  /// fraction of a beat. Weaker waves are judged by their common shape if there are at least
+  /// `MIN_FAINT_WAVES` in a row.
   private static final double FAINT = 0.3;
 
   private static final int MIN_FAINT_WAVES = 8;

@@ -6,13 +6,16 @@ import java.util.function.DoubleUnaryOperator;
 import java.util.stream.DoubleStream;
 import java.util.stream.IntStream;
 
-/// The typical beat of a stretch of one lead.
+/// The typical heartbeat in a section of one ECG lead, against which individual beats are compared
+/// to recognize ventricular beats. Width is measured by frequency (`Shape.hertz`): the lower the
+/// frequency, the wider the beat.
 ///
-/// @param before the shape where a P wave would be
+/// @param shape the median shape of the beats
+/// @param before the median shape just before the beats, where a P wave would be
 /// @param scatter the median distance of the beats from `shape`
 /// @param intervalSeconds their median RR interval, or NaN
-/// @param hasP whether fast beats clearly follow a P wave
-/// @param hasSharpP whether that wave is too narrow to be the T wave of the beat before
+/// @param hasP whether the beats are fast and clearly follow a P wave
+/// @param hasSharpP whether that wave is too narrow to be the T wave of the previous beat
 record BeatTemplate(
     Shape shape,
     Shape before,
@@ -86,7 +89,8 @@ record BeatTemplate(
     return Medians.of(DoubleStream.of(times).map(measure).toArray());
   }
 
-  /// How far a point lies above the mean of the two points at some distance from it.
+  /// Returns how far the signal at `seconds` lies above the mean of its values `distanceSeconds`
+  /// earlier and later.
   private static double fall(LeadSamples samples, double seconds, double distanceSeconds) {
     return samples.smooth(seconds)
         - (samples.smooth(seconds - distanceSeconds) + samples.smooth(seconds + distanceSeconds))

@@ -9,7 +9,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/// Splits each gap-free run of samples into overlapping blocks, and finds the beats in each block.
+/// Splits each gap-free run of ECG samples into overlapping five-minute blocks, and finds the
+/// heartbeats in each block.
 ///
 /// The block boundaries depend only on where a run begins. Signals with a high sampling rate are
 /// first downsampled by averaging, to between 180 and 360 samples per second, because the filters
@@ -18,7 +19,8 @@ final class Blocks {
   private static final double WORKING_HERTZ = 180;
   private static final double BLOCK_SECONDS = 300;
 
-  /// A beat is taken from a block only if it has this much of the run on both sides.
+  /// A block doesn't report beats that are this close to a boundary with another block. The
+  /// overlapping block reports them instead.
   private static final double MARGIN_SECONDS = 15;
 
   private static final double SHORTEST_RUN_SECONDS = 1;

@@ -5,10 +5,13 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 
-/// Finds the waves of a block that may be beats.
+/// Finds the waves in a block of samples from one ECG lead that may be heartbeats. [BeatDetector]
+/// then chooses among them.
 ///
-/// The first steps are those of Pan and Tompkins: band-pass filter, derivative, square, moving
-/// window. Each peak of this envelope is a candidate, unless it is tiny.
+/// The first steps are those of the Pan-Tompkins algorithm: band-pass filter, derivative, square,
+/// moving window. The result is called the *envelope*. Each peak of the envelope is a candidate,
+/// unless it is tiny compared with the local *level*, which is the typical height of the largest
+/// peaks nearby.
 final class Candidates {
   /// The band in which a QRS complex stands out.
   private static final double LOW_HERTZ = 5;
@@ -194,7 +197,8 @@ final class Candidates {
     return best;
   }
 
-  /// The last window also takes the rest of the block.
+  /// Returns the index after a window's last sample. The last window extends to the end of the
+  /// block.
   private int end(int window, int windows) {
     return window == windows - 1 ? envelope.length : (window + 1) * windowSamples;
   }

@@ -4,7 +4,11 @@ import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
 
-/// The beats that one lead shows in one block, and how clearly it shows them.
+/// The heartbeats detected in one ECG lead within one block (a section of up to five minutes), with
+/// measures of their quality. [LeadChoice] uses these to pick the best lead.
+///
+/// A beat is *clear* if it is strong and its shape recurs. A *spike* is a detection that the other
+/// leads show to be an artefact.
 final class Lead {
   /// Detections in two leads are the same beat if they are closer than this.
   static final double SAME_BEAT_SECONDS = 0.15;
@@ -17,20 +21,23 @@ final class Lead {
 
   private static final int NEARBY = 16;
 
-  /// A clear beat has this correlation with other beats, and this share of their strength.
+  /// A beat is clear if its correlation with other beats reaches `CLEAR_LIKENESS`, and its strength
+  /// is at least `CLEAR_STRENGTH` times theirs.
   private static final double CLEAR_LIKENESS = 0.92;
 
   private static final double CLEAR_STRENGTH = 0.5;
 
-  /// Where a lead shows no beat, its slopes stay under this share of those of a beat.
+  /// A lead is considered quiet where its slopes stay below this fraction of a beat's slopes.
   private static final double QUIET = 0.3;
 
-  /// An interval of up to this multiple of the usual one has no missed beat.
+  /// An interval is assumed to have no missed beat if it is shorter than this multiple of the usual
+  /// interval.
   private static final double MAX_INTERVAL_RATIO = 1.2;
 
   private static final double SAME_DISTANCE_SECONDS = 0.05;
 
-  /// A lead with a longer interval may show only every second or third beat.
+  /// An interval longer than this can't refute a detection in another lead, because this lead may
+  /// be showing only every second or third beat.
   private static final double LONGEST_SECONDS = 1.5;
 
   /// A spike casts doubt on its lead for this many seconds before and after it.
@@ -70,8 +77,10 @@ final class Lead {
   }
 
   /// Marks detections in this lead as spikes (artefacts) if more of the other leads refute them
-  /// than confirm them. Nothing is marked where most detections unique to this lead go unrefuted,
-  /// because the other leads are poor there.
+  /// than confirm them.
+  ///
+  /// A mark is kept only if, within `SPIKE_REACH` seconds, most of the detections that the other
+  /// leads miss are refuted. Otherwise, the other leads are probably too poor there to be trusted.
   void markSpikes(List<Lead> leads) {
     int[] majority = new int[noise.length];
     for (int beat = 0; beat < times.length; beat++) {
@@ -135,7 +144,7 @@ final class Lead {
     return spikes.get(beat);
   }
 
-  /// How many spikes lie within some seconds of a time.
+  /// Returns the number of spikes within `SPIKE_REACH` seconds of the given time.
   int spikesNear(double seconds) {
     return spikesNear[Math.clamp((int) seconds, 0, noise.length - 1)];
   }
@@ -170,7 +179,8 @@ final class Lead {
     return noise[Math.clamp((int) seconds, 0, noise.length - 1)];
   }
 
-  /// The beat at about a time, or -1.
+  /// Returns the index of the beat within `SAME_BEAT_SECONDS` of the given time, or -1 if there is
+  /// none.
   int match(double seconds) {
     int beat = nearest(seconds);
     return beat >= 0 && Math.abs(times[beat] - seconds) < SAME_BEAT_SECONDS ? beat : -1;

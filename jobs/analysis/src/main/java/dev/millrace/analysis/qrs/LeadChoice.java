@@ -4,7 +4,8 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
-/// Selects the beats of a block from the best lead for each stretch.
+/// Combines the heartbeats detected in several ECG leads into one sequence, by choosing the best
+/// lead for each second of a block of samples.
 ///
 /// Each second of each lead has a cost, and so does each switch between leads. The Viterbi
 /// algorithm finds the cheapest path. The other leads are then used to correct individual beats.
@@ -27,7 +28,7 @@ final class LeadChoice {
 
   private static final double ARTEFACT_NOISE = 0.15;
 
-  /// A wave that is this far from all beats is not the P or T wave of one.
+  /// A wave that is further than this from every beat can't be a beat's P or T wave.
   private static final double APART_SECONDS = 0.36;
 
   /// Multiples of the usual interval. An interval below `COMPLETE` has no missed beat, and one
@@ -106,8 +107,8 @@ final class LeadChoice {
     return course;
   }
 
-  /// Collects the beats along the chosen path. The stretches overlap, because two leads may place
-  /// the same beat on different sides of a switch.
+  /// Collects the beats from the chosen lead for each second. Around a switch, both leads are used,
+  /// because they may place the same beat on different sides of the switch.
   private List<Chosen> along(int[] course) {
     List<Chosen> all = new ArrayList<>();
     for (int lead = 0; lead < leads.size(); lead++) {
@@ -167,8 +168,9 @@ final class LeadChoice {
     }
   }
 
-  /// Whether a beat is an artefact: it is not clear, and it either lies in noise or is missing from
-  /// the other low-noise leads.
+  /// Whether a beat is an artefact. This requires that the rhythm is complete without it, that it
+  /// is not clear (see `Lead.isClear`), and that it either lies in noise or is missing from the
+  /// other low-noise leads.
   ///
   /// @param extra whether the rhythm is complete without the beat
   private boolean isArtefact(Chosen beat, boolean extra) {

@@ -3,7 +3,8 @@ package dev.millrace.analysis.qrs;
 import java.util.Arrays;
 import java.util.BitSet;
 
-/// The samples of one lead in one block. Times are seconds from the start of the block.
+/// The raw and filtered samples of one ECG lead in one block (the section of a recording that is
+/// searched for beats at a time). Times are seconds from the start of the block.
 final class LeadSamples {
   /// The frequency band used to locate a wave and measure its shape.
   private static final double LOW_HERTZ = 2;
@@ -20,7 +21,8 @@ final class LeadSamples {
   /// The samples with baseline wander and high-frequency noise filtered out.
   final double[] wave;
 
-  /// The samples at which this lead is missing or flat, while another one is not.
+  /// Marks the samples at which this lead is missing or flat, while another lead still has a
+  /// signal.
   final BitSet absent = new BitSet();
 
   /// @param samples the raw samples, which are modified in place; NaN marks a missing sample
@@ -52,7 +54,7 @@ final class LeadSamples {
     return samples[index(seconds)];
   }
 
-  /// The mean of the samples within 20 ms around a time.
+  /// Returns the mean of the unfiltered samples in the 20 ms centred on `seconds`.
   double smooth(double seconds) {
     int from = index(seconds - SMOOTH_SECONDS / 2);
     int to = index(seconds + SMOOTH_SECONDS / 2);
@@ -63,7 +65,7 @@ final class LeadSamples {
     return sum / (to - from + 1);
   }
 
-  /// Values of the wave at even steps, interpolated between samples.
+  /// Returns `count` evenly spaced values of the filtered signal, interpolating between samples.
   double[] points(double fromSeconds, double stepSeconds, int count) {
     double[] points = new double[count];
     int last = wave.length - 1;

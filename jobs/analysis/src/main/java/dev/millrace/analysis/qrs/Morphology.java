@@ -12,8 +12,10 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Compares each beat of a block with the usual shape of the beats nearby. All leads count, and a
-/// lead counts less where it is noisy.
+/// Measures how much the shape of each heartbeat in a block of ECG samples deviates from the usual
+/// shape nearby. That usual shape (a [BeatTemplate]) is the median of a few *model* beats, which
+/// are chosen because they arrive on time. All leads contribute, with less weight where they are
+/// noisy.
 ///
 /// A long ventricular tachycardia is itself the usual shape nearby. Its beats are therefore
 /// compared with normal beats from elsewhere in the block or, failing that, from an earlier block.
@@ -171,7 +173,11 @@ final class Morphology {
     return latest;
   }
 
-  /// @param byWidth whether the template is ventricular, so that the beats which match it deviate
+  /// Compares one beat in one lead with a template, and adds the weighted result to the beat's
+  /// deviation.
+  ///
+  /// @param byWidth whether the template itself was judged to be ventricular from its rate and
+  ///   width. In that case, the beats that match it count as deviating
   private void compare(
       Lead lead, int beat, double seconds, BeatTemplate template, boolean byWidth) {
     double limit =
@@ -213,7 +219,8 @@ final class Morphology {
         medianInterval(models));
   }
 
-  /// Returns the slowest few successive beats of the block, if they can be normal ones.
+  /// Returns a template of the slowest `MEAN_BEATS` consecutive beats in the block, or empty if
+  /// they don't look like normal beats.
   private Optional<BeatTemplate> slowest(Lead lead, double[] times) {
     return IntStream.range(0, times.length / MEAN_BEATS)
         .mapToObj(part -> IntStream.range(part * MEAN_BEATS, (part + 1) * MEAN_BEATS).toArray())
@@ -223,7 +230,8 @@ final class Morphology {
         .filter(slow -> slow.isUniform() && !slow.mayBeWideTachycardia());
   }
 
-  /// Whether the group that ends before a beat has a regular rhythm, unlike atrial fibrillation.
+  /// Whether the group of beats that ends at index `end` has a regular rhythm, unlike atrial
+  /// fibrillation.
   private boolean isSteady(int end) {
     return Medians.of(
             IntStream.range(Math.max(1, end - GROUP), end)

@@ -3,11 +3,12 @@ package dev.millrace.analysis.qrs;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Finds the stretches in which an ECG is close to a fast sine wave, and has no separate beats.
+/// Finds the periods in which an ECG is close to a fast sine wave, and has no separate beats.
 /// Ventricular flutter and fibrillation look like this, and so does rhythmic movement.
 ///
-/// A sine wave cancels itself when it is added to its copy of half a period before. The share that
-/// remains is the leakage.
+/// The test adds the signal to a copy of itself that is delayed by half a period, which cancels a
+/// pure sine wave. The fraction of the signal that remains is called the leakage: it is near 0 for
+/// a sine wave.
 final class Oscillations {
   private static final double WINDOW_SECONDS = 2;
   private static final double STEP_SECONDS = 0.5;
@@ -15,23 +16,26 @@ final class Oscillations {
   private static final double LOWEST_HERTZ = 2.5;
   private static final double HIGHEST_HERTZ = 8;
 
-  /// A stretch must contain a window below `CERTAIN_LEAKAGE`, and continues while the windows stay
-  /// below `MAX_LEAKAGE`.
+  /// An oscillation must include a window whose leakage is below `CERTAIN_LEAKAGE`, and extends
+  /// over all adjacent windows whose leakage is below `MAX_LEAKAGE`.
   private static final double CERTAIN_LEAKAGE = 0.4;
 
   private static final double MAX_LEAKAGE = 0.55;
 
-  /// A lead with less noise has a baseline between its beats.
+  /// A lead whose noise is below this level has a quiet baseline between its beats, so it isn't
+  /// oscillating.
   private static final double QUIET = 0.15;
 
-  /// About this many samples of each second are used.
+  /// To save time, the signal is subsampled to about this many samples per second.
   private static final double USED_HERTZ = 60;
 
   record Span(double fromSeconds, double toSeconds) {}
 
   private Oscillations() {}
 
-  /// The stretches of a block that begins at `startSeconds`, in the order of time.
+  /// Returns the oscillations in one block of samples, in time order.
+  ///
+  /// @param startSeconds the time of the block's first sample in the recording
   static List<Span> find(List<Lead> leads, double startSeconds) {
     List<Span> spans = new ArrayList<>();
     int windows = (int) ((leads.getFirst().samples.seconds() - WINDOW_SECONDS) / STEP_SECONDS) + 1;
@@ -46,7 +50,8 @@ final class Oscillations {
       double from = startSeconds + first * STEP_SECONDS;
       double to = startSeconds + (window - 1) * STEP_SECONDS + WINDOW_SECONDS;
       if (least < CERTAIN_LEAKAGE && to - from >= SHORTEST_SECONDS) {
-        // The outer windows may reach a beat beside the stretch.
+        // Trim both ends, because the first and last windows may include an ordinary beat next to
+        // the oscillation.
         spans.add(new Span(from + STEP_SECONDS / 2, to - STEP_SECONDS / 2));
       }
       first = window + 1;

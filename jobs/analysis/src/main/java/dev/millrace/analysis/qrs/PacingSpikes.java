@@ -1,11 +1,14 @@
 package dev.millrace.analysis.qrs;
 
-/// Finds the pulse of a pacemaker before a beat. It is narrower than any wave of the heart.
+/// Detects the spike that a pacemaker leaves in an ECG just before a beat. A spike is narrower than
+/// any wave that the heart produces, so it is recognized by its "bend": how far a sample lies from
+/// the straight line between its neighbours.
 final class PacingSpikes {
-  /// At a lower rate, an R wave is as narrow as a spike.
+  /// The minimum sampling rate. At lower rates, an R wave looks as narrow as a spike.
   private static final double MIN_HERTZ = 175;
 
-  /// A spike lies between these times before the largest deflection.
+  /// A spike is searched for from `EARLIEST_SECONDS` to `LATEST_SECONDS` before the beat's largest
+  /// deflection.
   private static final double EARLIEST_SECONDS = 0.28;
 
   private static final double LATEST_SECONDS = 0.03;
@@ -18,7 +21,7 @@ final class PacingSpikes {
 
   private static final double TIMES_NOISE = 6;
 
-  /// A spike bends this much more sharply than its beat does anywhere.
+  /// A spike's bend must be at least this multiple of the largest bend in the beat that follows.
   private static final double TIMES_BEAT = 2.5;
 
   private static final double IMPULSE = 0.45;
@@ -61,7 +64,8 @@ final class PacingSpikes {
     return bend(samples, peak, reach) > IMPULSE * bend(samples, peak, 3 * reach);
   }
 
-  /// The distance of a sample from the line between its neighbours.
+  /// Returns the distance of a sample from the straight line between the samples `reach` positions
+  /// before and after it.
   private static double bend(double[] samples, int index, int reach) {
     return Math.abs(samples[index] - (samples[index - reach] + samples[index + reach]) / 2);
   }

@@ -6,16 +6,20 @@ import java.util.NavigableSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// Removes P and T waves that are sharp enough to be mistaken for beats.
+/// Removes P and T waves that are sharp enough to be mistaken for beats from the waves detected in
+/// one ECG lead.
 ///
 /// Such a wave, called a *companion*, accompanies successive beats at a constant distance that is
-/// too short for the heart to beat again.
+/// too short for the heart to beat again. For example, a blunt wave 0.25 s after every beat is a T
+/// wave. A removed wave that could also be a real early beat is remembered as *doubtful*. A wave's
+/// strength and sharpness are defined in `Candidate`.
 final class PtWaveFilter {
   /// A recurring early beat follows its normal beat by more than this, so a closer wave may be a
   /// companion.
   private static final double NEAR_SECONDS = 0.34;
 
-  /// Up to this distance, a wave is a companion if the pair has no other T wave.
+  /// A wave between `NEAR_SECONDS` and this distance from a beat can be a companion only if no T
+  /// wave follows it.
   private static final double FAR_SECONDS = 0.46;
 
   private static final double T_FROM_SECONDS = 0.12;
@@ -31,8 +35,8 @@ final class PtWaveFilter {
   private static final double ONSET_SECONDS = 0.08;
   private static final double T_END_SECONDS = 0.38;
 
-  /// Up to this ratio of background to strength, the fine details of a wave can be trusted not to
-  /// be noise.
+  /// The fine details of a wave are trusted only if the background noise is below this fraction of
+  /// the beat's strength.
   private static final double CLEAN = 0.1;
 
   /// Minimum heights as fractions of a beat's height: `OWN_T` for its own T wave, and
@@ -41,7 +45,7 @@ final class PtWaveFilter {
 
   private static final double SMALLEST_BEAT = 0.5;
 
-  /// The T wave of a beat has more than this share of its height.
+  /// A T wave must be taller than this fraction of its beat's height.
   private static final double SMALLEST_T = 0.15;
 
   private static final double AS_TALL = 0.7;
@@ -55,7 +59,8 @@ final class PtWaveFilter {
   /// are more similar than this.
   private static final double OTHER_WAVE = 0.2;
 
-  /// Waves of one kind also keep within this share of the distance between the two kinds.
+  /// To count as the same kind of wave, two shapes must also be closer than this fraction of the
+  /// shape distance between the companion and its beat.
   private static final double OWN_KIND = 0.7;
 
   /// A companion has at most `SHARPEST` times its beat's sharpness, and at most `SAME_KIND` times
@@ -71,11 +76,12 @@ final class PtWaveFilter {
 
   private static final int MIN_BEATS = 3;
 
-  /// From this share of its beat's sharpness on, a late companion may be an early beat.
+  /// A companion that follows its beat by more than `NEAR_SECONDS` may be an early beat if its
+  /// sharpness exceeds this fraction of the beat's.
   private static final double DOUBTFUL = 0.4;
 
-  /// From this share of its beat's sharpness on, a wave at the usual place of a T wave may be an
-  /// early beat.
+  /// A companion that follows its beat within `NEAR_SECONDS`, where a T wave usually is, may be an
+  /// early beat if its sharpness exceeds this fraction of the beat's.
   private static final double DOUBTFUL_NEAR = 0.7;
 
   private final LeadSamples samples;
@@ -181,8 +187,9 @@ final class PtWaveFilter {
     return false;
   }
 
-  /// Whether the trace leaves the chord between two times by more than `least`. The foot of a broad
-  /// wave is under the chord too, so the trace must also leave the level of the start.
+  /// Whether the signal departs by more than `least` from the straight line joining its values at
+  /// `from` and `to`. The foot of a broad wave also lies below that line, so the signal must depart
+  /// as far from its starting level too.
   private boolean bulges(double from, double to, double least) {
     double first = samples.smooth(from);
     double slope = (samples.smooth(to) - first) / (to - from);

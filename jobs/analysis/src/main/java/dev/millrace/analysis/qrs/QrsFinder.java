@@ -2,13 +2,15 @@ package dev.millrace.analysis.qrs;
 
 import java.util.Arrays;
 
-/// Cuts the samples of an ECG into runs, and finds their beats. A run ends where all leads are
-/// missing or flat. Not thread-safe.
+/// Finds the heartbeats (QRS complexes) in a stream of ECG samples, and reports them to a
+/// `Listener`. It splits the samples into continuous runs, which end where all leads are missing or
+/// flat, and passes each run to `Blocks` for beat detection. Not thread-safe.
 public final class QrsFinder {
   /// The gap reason for a stretch in which the leads show only a fast, regular oscillation.
   public static final String OSCILLATION = "oscillation";
 
-  /// Up to this long, missing samples are bridged, because recorders mark clipped peaks as missing.
+  /// Missing samples that last no longer than this don't count as a gap, because recorders mark
+  /// clipped peaks as missing.
   static final double BRIDGED_SECONDS = 0.04;
 
   /// A value that stays the same for this long is a flat line.
@@ -32,10 +34,11 @@ public final class QrsFinder {
   private final Listener listener;
   private final Blocks blocks;
 
-  /// How many samples came before the held ones.
+  /// The index of the first sample in `held`, counted from the start of the recording.
   private long position;
 
-  /// Equal samples are held back until it is known whether they are a stretch without a signal.
+  /// The latest value of each lead, which has occurred `heldCount` times in a row. Repeated samples
+  /// are held back until it is known whether they form a flat line or a gap.
   private final double[] held;
 
   private long heldCount;

@@ -3,7 +3,8 @@ package dev.millrace.analysis.qrs;
 import java.util.Arrays;
 import java.util.List;
 
-/// The shape of a wave, as a vector that does not depend on the sampling rate.
+/// The shape of an ECG wave, as a normalized vector of 21 points. Shapes don't depend on the
+/// sampling rate, and are compared to tell beats and other waves apart.
 final class Shape {
   private static final int POINTS = 21;
   private static final double STEP_SECONDS = 0.01;
@@ -36,7 +37,7 @@ final class Shape {
     this.points = points;
   }
 
-  /// The 200 ms around a time.
+  /// Returns the shape of the 200 ms of signal centred on `seconds`.
   static Shape at(LeadSamples samples, double seconds) {
     return new Shape(
         samples.points(seconds - (POINTS - 1) * STEP_SECONDS / 2, STEP_SECONDS, POINTS));
@@ -48,7 +49,8 @@ final class Shape {
     return withoutSlope(samples.points(seconds - P_WAVE_SECONDS, STEP_SECONDS, POINTS));
   }
 
-  /// The unfiltered samples around a time, without their slope. A beat nearby does not distort it.
+  /// Returns the shape of the unfiltered samples centred on `seconds`, with the linear slope
+  /// removed. Unlike a filtered shape, it isn't distorted by a nearby beat.
   static Shape unfiltered(LeadSamples samples, double seconds, double widthSeconds) {
     double[] points = new double[POINTS];
     Arrays.setAll(points, i -> samples.smooth(seconds + widthSeconds * (i / (POINTS - 1.0) - 0.5)));
@@ -70,7 +72,7 @@ final class Shape {
     return new Shape(points);
   }
 
-  /// The median of each point.
+  /// Returns a typical shape, each of whose points is the median of that point in `shapes`.
   static Shape median(List<Shape> shapes) {
     double[] median = new double[POINTS];
     double[] values = new double[shapes.size()];
@@ -103,7 +105,8 @@ final class Shape {
     return Math.sqrt(Math.max(0, 2 - 2 * correlation(other)) + 2 * sizes * sizes);
   }
 
-  /// The least distance from the shapes of a trace within `reachSeconds` of a time.
+  /// Returns the smallest `distance` between this shape and any shape in `trace` that is centred
+  /// within `reachSeconds` of `seconds`.
   double distanceNear(LeadSamples samples, double seconds, double reachSeconds) {
     double least = Double.POSITIVE_INFINITY;
     int shifts = (int) Math.round(2 * reachSeconds / STEP_SECONDS);

@@ -104,9 +104,9 @@ public record EcgSummary(
     public static final double PAUSE_SECONDS = 3;
   }
 
-  /// The episodes of 30 s or more in which the intervals are those of atrial fibrillation.
+  /// The episodes of 30 s or more in which the RR intervals indicate atrial fibrillation.
   ///
-  /// @param burden their share of the time with intervals, from 0 to 1
+  /// @param burden the episodes' share of the time for which there are RR intervals, from 0 to 1
   /// @param longest up to 100 episodes, the longest one first
   /// @param undecidedSeconds the time in which the rhythm is irregular, but too slow for the
   ///   detector; absent if there is none
@@ -129,13 +129,14 @@ public record EcgSummary(
     /// Beats are fast above this rate.
     public static final double FAST_RATE = 100;
 
-    /// Whether it is faster and longer than the runs that healthy people have in a day.
+    /// Whether this run is faster and longer than the brief runs that healthy people have in a
+    /// normal day.
     public boolean isSustained() {
       return rate.value() > 130 && beats >= 15;
     }
   }
 
-  /// A time without a signal.
+  /// A period in which the ECG has no usable signal.
   ///
   /// @param reason `missing` samples, a `flat` line, a fast `oscillation`, or `no beats`, which is
   ///   noise or a pause

@@ -10,7 +10,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/// Collects the report of one recording. Not thread-safe.
+/// Collects the results while one recording is being analysed: row counts, warnings, channel
+/// statistics, persons and charts. At the end, `report` turns them into a `Report`. Not
+/// thread-safe.
 public final class Findings {
   private static final int MAX_WARNINGS = 100;
   private static final int MAX_WARNING_CHARS = 1000;
@@ -21,6 +23,8 @@ public final class Findings {
   private final List<Report.Person> persons = new ArrayList<>();
   private final List<Report.Chart> charts = new ArrayList<>();
   private final Map<String, Report.Sign> derived = new LinkedHashMap<>();
+
+  /// Records rejected rows that have abnormal values, and so might have changed the outcome.
   private final List<Report.SetAside> setAside = new ArrayList<>();
   private Template.Setting setting = Template.Setting.WARD;
   private boolean proposesTemplate = true;

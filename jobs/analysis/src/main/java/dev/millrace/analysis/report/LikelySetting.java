@@ -17,7 +17,7 @@ final class LikelySetting {
 
   private LikelySetting() {}
 
-  /// The setting that most persons' data suggest.
+  /// Returns the setting that the data of more than half of the persons suggest, if there is one.
   static Optional<Template.Setting> of(
       List<Report.Person> persons, Optional<EcgSummary> ecg, Optional<String> start) {
     List<Optional<Template.Setting>> votes =

@@ -11,9 +11,10 @@ import java.time.temporal.Temporal;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/// Converts between the seconds of a recording and the times in its CSV files.
+/// Converts between seconds since the start of a recording and the timestamps in the CSV files that
+/// the analysis writes.
 ///
-/// @param start second 0: a time of day, or a date and time with or without an offset
+/// @param start the time of second 0: a time of day, or a date and time with or without an offset
 public record RecordingClock(Optional<Temporal> start) {
   private static final Pattern SECONDS = Pattern.compile("-?\\d{1,12}(?:\\.\\d+)?");
 
@@ -39,7 +40,8 @@ public record RecordingClock(Optional<Temporal> start) {
     return SECONDS.matcher(time).matches() ? at(Double.parseDouble(time)) : time;
   }
 
-  /// The seconds of a time in a CSV file. Absent if it is not a time of this clock.
+  /// Converts a timestamp from a CSV file to seconds since the start. Returns empty if it can't be
+  /// parsed or related to the start.
   public Optional<Double> seconds(String time) {
     if (SECONDS.matcher(time).matches()) {
       return Optional.of(Double.parseDouble(time));

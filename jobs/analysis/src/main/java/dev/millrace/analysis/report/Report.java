@@ -53,8 +53,8 @@ public record Report(
     Optional<Template.Setting> setting,
     Optional<String> proposedTemplate,
     List<Warning> warningInfo) {
-  /// The current version of the checks. A report from an earlier version can't have the outcome
-  /// that nothing stands out.
+  /// The current version of the checks that decide whether a recording needs review. A report
+  /// written for an earlier version is never given the outcome "nothing stands out".
   public static final int CHECKS = 4;
 
   public static final String FILE = "report.json";
@@ -153,7 +153,8 @@ public record Report(
     public static final Comparator<Zeros> WORST_LAST =
         Comparator.comparing(Zeros::context).thenComparingDouble(one -> one.stretch().seconds());
 
-    /// The evidence that the zeros are not just a loose sensor, ordered from weakest to strongest.
+    /// The circumstances in which a vital sign reads 0. They are ordered by how strongly they
+    /// suggest a real event rather than a loose sensor, weakest first.
     public enum Context {
       LOOSE_SENSOR,
       TOO_LONG,
@@ -167,7 +168,8 @@ public record Report(
     }
   }
 
-  /// A stretch in which several vital signs together score at least `points` NEWS2 points.
+  /// A period in which several vital signs together score at least `points` on NEWS2 (the National
+  /// Early Warning Score).
   public record Together(Severity severity, int points, List<String> signs, Stretch stretch) {}
 
   /// The statistics and events of one vital sign over time.
@@ -283,8 +285,8 @@ public record Report(
             .thenComparingDouble(episode -> Math.abs(episode.worst.value / episode.limit - 1))
             .reversed();
 
-    /// Whether mild episodes with this total duration and this share of the time together need
-    /// review.
+    /// Whether mild episodes need review when taken together: they last 15 minutes in total, or
+    /// cover 5 % of the time.
     public static boolean addUp(double seconds, double share) {
       return seconds >= 900 || share >= 0.05;
     }
@@ -298,7 +300,8 @@ public record Report(
   ///   256 signs of a recording
   public record Oximetry(double t90Minutes, double t90Share, List<Bin> histogram) {}
 
-  /// The time in which a saturation was at least `percent`, and under the next whole percent.
+  /// One histogram bin: how long the oxygen saturation was at least `percent` and below the next
+  /// whole percent.
   public record Bin(int percent, double seconds) {}
 
   /// How long and how far a vital sign was beyond its limits. The statistics for a limit that the
@@ -319,11 +322,14 @@ public record Report(
       Optional<Double> desaturations3PerHour,
       Optional<Double> desaturations4PerHour) {}
 
-  /// How many rounds have a NEWS2 score, and the highest of them.
+  /// A summary of a person's NEWS2 early warning scores. A score is computed for each round of
+  /// observations, and is complete if the round has all seven parameters.
   ///
-  /// @param highestAtLeast the highest sum of points, with the incomplete scores
+  /// @param highest the highest complete score
+  /// @param highestAtLeast the highest sum of points when incomplete scores are included
   /// @param peak the first round with that sum
-  /// @param red for each parameter that has three points in a charted round, the first such value
+  /// @param red for each parameter that scores three points in a charted round, the first such
+  ///   value
   public record Scores(
       long complete,
       long incomplete,

@@ -5,11 +5,12 @@ import dev.millrace.model.ObjectRef;
 import java.util.List;
 import java.util.Optional;
 
-/// What a lab's own script has returned for a recording. Its texts are untrusted.
+/// The results that a lab's own analysis script returned for a recording. Its texts are untrusted.
 ///
-/// @param file the version of the script that ran
-/// @param environment the version of its environment
-/// @param runs one for each person of the report, or one without a name
+/// @param file the stored version of the script that ran
+/// @param environment the stored version of the software environment in which it ran
+/// @param runs one result for each person in the report, or a single unnamed result if there are no
+///   persons
 public record ScriptReport(ObjectRef file, Optional<ObjectRef> environment, List<Run> runs) {
   /// The script's result for one person. A failed run has no figures, findings or pictures.
   ///

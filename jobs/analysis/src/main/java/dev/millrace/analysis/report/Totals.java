@@ -37,7 +37,8 @@ public record Totals(
       long duplicates,
       long rejected) {}
 
-  /// Adds reports up. The result depends on their order. Not thread-safe.
+  /// Accumulates reports into `Totals`. The result depends on the order in which they are added.
+  /// Not thread-safe.
   public static final class Sum {
     private final List<Entry> entries = new ArrayList<>();
     private final List<String> warnings = new ArrayList<>();

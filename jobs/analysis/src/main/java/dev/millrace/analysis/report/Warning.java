@@ -5,14 +5,15 @@ import java.util.Collections;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// A warning about a recording. Its code decides whether it prevents a judgement, so the text can
-/// be reworded, and can quote column names, without changing an outcome.
+/// A warning about a recording. Some warnings prevent the analysis from concluding that nothing
+/// stands out. That depends only on the code, so the text can be reworded, and can quote column
+/// names, without changing an outcome.
 ///
 /// @param code one of the constants of this class. A reader treats an unknown code like [#OTHER]
 /// @param text the same text as in [Report#warnings]
 public record Warning(String code, String text, Map<String, String> details) {
-  /// The warning counts individual values or rows. These are judged by their share instead of by
-  /// the warning.
+  /// The warning gives a count of problematic values or rows. The outcome depends on their share of
+  /// the data, not on the warning itself.
   public static final String COUNTED = "counted";
 
   /// The meaning or the unit of a column was guessed, and its values support the guess.
@@ -21,7 +22,8 @@ public record Warning(String code, String text, Map<String, String> details) {
   /// The template has no rules for some columns.
   public static final String NO_RULES = "no-rules";
 
-  /// A person has all parameters of NEWS2, but they are never close enough in time for a score.
+  /// A person has all parameters of the NEWS2 early warning score, but they were never measured
+  /// close enough in time to compute it.
   public static final String NO_NEWS2_ROUND = "no-news2-round";
 
   public static final String TOO_MANY_CHARTS = "too-many-charts";
@@ -71,8 +73,9 @@ public record Warning(String code, String text, Map<String, String> details) {
     return OTHER;
   }
 
-  /// Returns this warning as one line of limited length. If that changes the text, the code follows
-  /// the text that is shown, as in earlier releases, so that no recording changes its outcome.
+  /// Returns this warning as one line of limited length. If that changes the text, the code is
+  /// derived again from the new text. Earlier releases classified the shortened text too, so this
+  /// keeps the outcomes of recordings the same.
   Warning printable(int maxChars) {
     String shown = Text.printable(text, maxChars);
     return shown.equals(text) ? this : new Warning(codeOf(shown), shown);

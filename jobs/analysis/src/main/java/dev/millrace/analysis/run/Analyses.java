@@ -23,7 +23,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// The analyses that one caller may see. Thread-safe.
+/// Starts, lists and deletes analyses of medical recordings through the client API, with the
+/// permissions of one caller. Thread-safe.
 public final class Analyses {
   private final Millrace millrace;
   private final VolunteerUse volunteers;
@@ -84,7 +85,8 @@ public final class Analyses {
         List.of());
   }
 
-  /// Lists the analyses whose `BUCKET/PATH` begins with `under`, sorted by that name.
+  /// Lists the analyses whose result folder, written as `BUCKET/PATH`, begins with `under`. They
+  /// are sorted by that folder name.
   public List<Analysis> list(String under) {
     return select(Optional.of(under).filter(text -> !text.isEmpty()), Optional.empty());
   }
@@ -129,7 +131,8 @@ public final class Analyses {
     return RecordJson.read(file.bytes(0, Report.MAX_BYTES), Report.class);
   }
 
-  /// Whether the script of a report or its environment has another version now, or is gone.
+  /// Whether the lab's script that ran for a report, or its software environment, has since been
+  /// replaced or deleted.
   public static boolean isStale(Files files, Report report) {
     return report.script().stream()
         .flatMap(script -> Stream.concat(Stream.of(script.file()), script.environment().stream()))

@@ -32,7 +32,12 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
-/// Finds the recordings among files, and names them. Not thread-safe.
+/// Groups a set of files into medical recordings, and gives each recording a unique name. A
+/// recording consists of a main file, such as a CSV table or a WFDB header, and any other files
+/// that the main file refers to. Add files or folders, then call `found`. Not thread-safe.
+///
+/// Each file has two paths: `place` is its full, unique path, and `path` is relative to the folder
+/// that the user selected.
 public final class Recordings {
   private static final Pattern ENDING =
       Pattern.compile("(?i)(?<=[^./])(?:\\.[a-z]{2,4})?(?:\\.gz|\\.zst)?$");
@@ -40,7 +45,7 @@ public final class Recordings {
   /// The maximum number of skipped files that are opened to identify their format.
   private static final int MAX_OPENED = 100;
 
-  /// The files that are not main files, by their whole paths.
+  /// The files that may belong to no recording, keyed by their full paths.
   private final Map<String, Other> others = new TreeMap<>();
 
   private final Map<String, Candidate> candidates = new LinkedHashMap<>();
@@ -96,7 +101,7 @@ public final class Recordings {
     return ENDING.matcher(path).replaceFirst("");
   }
 
-  /// The main files among the paths of a folder's files. The results of analyses are left out.
+  /// Returns the paths that are main files of recordings, excluding the output of earlier analyses.
   public static List<String> mainFiles(Collection<String> paths) {
     Set<String> all = new HashSet<>(paths);
     return paths.stream()
@@ -113,10 +118,10 @@ public final class Recordings {
             || path.equals(folder + CohortTable.FILE));
   }
 
-  /// Adds the recordings among the files of a folder, and notes the other files.
+  /// Adds the recordings among the files of a folder, and remembers the other files for `leftOut`.
   ///
-  /// @param folder the whole path of the folder, with a final `/`
-  /// @param open gives the file with a path in the folder
+  /// @param folder the full path of the folder, with a final `/`
+  /// @param open opens a file, given its path relative to the folder
   public void addFolder(String folder, Collection<String> paths, Function<String, Recording> open) {
     Set<String> all = new HashSet<>(paths);
     mainFiles(paths).forEach(path -> add(folder + path, path, open.apply(path)));
@@ -125,7 +130,7 @@ public final class Recordings {
         .forEach(path -> addOther(folder + path, path, () -> open.apply(path).main()));
   }
 
-  /// Notes a file that is left out, unless it turns out to belong to a recording.
+  /// Remembers a file to report as left out, unless it turns out to belong to a recording.
   public void addOther(String place, String path, Supplier<Source> file) {
     others.put(place, new Other(path, file));
   }
@@ -150,10 +155,11 @@ public final class Recordings {
     return reasons;
   }
 
-  /// Adds a file. The signal file of a WFDB record stands for its header.
+  /// Adds a file as a recording. If it is the signal file (`.dat`) of a WFDB record, the record's
+  /// header (`.hea`) is added instead.
   ///
-  /// @param place its whole path, which no other file has
-  /// @param path its path in the folder that was asked for, or its name
+  /// @param place the file's full path, which must be unique
+  /// @param path the file's path relative to the selected folder, or just its name
   public void add(String place, String path, Recording recording) {
     String name = recording.main().name();
     Optional<Source> header =

@@ -19,9 +19,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/// One version of a stored file. Each read is one request.
+/// Lets the analysis code read one version of a stored file as a [Source]. Nothing is buffered:
+/// each read sends one request to the store.
 public record StoredSource(Files files, ObjectRef ref, long sizeBytes) implements Source {
-  /// The current version, or the one that `ref` names.
+  /// Opens the version that `ref` specifies, or the current version if it specifies none.
   public static StoredSource of(Files files, ObjectRef ref) {
     ObjectInfo info = files.stat(ref);
     return new StoredSource(files, info.ref(), info.sizeBytes());
@@ -54,7 +55,7 @@ public record StoredSource(Files files, ObjectRef ref, long sizeBytes) implement
     return key.substring(key.lastIndexOf('/') + 1);
   }
 
-  /// Another file of the same folder.
+  /// Looks up the file named `other` in the same folder.
   public Optional<Source> sibling(String other) {
     String key = ref.key().value();
     String sibling = key.substring(0, key.lastIndexOf('/') + 1) + other;

@@ -12,7 +12,8 @@ import dev.millrace.client.operation.AnalysisOperations.NamedTemplate;
 import dev.millrace.client.operation.Operation;
 import java.util.List;
 
-/// The templates that one caller may use. Thread-safe.
+/// Lists, adds and removes the analysis templates that are available to one user. A template is a
+/// named set of settings that tells the analysis how to read and check a recording. Thread-safe.
 public final class Templates {
   private final Millrace millrace;
 
@@ -25,7 +26,7 @@ public final class Templates {
     return millrace.call(AnalysisOperations.LIST_TEMPLATES, Operation.NONE).templates();
   }
 
-  /// The template of a name. Fails with NO_SUCH_RECORD.
+  /// Returns the template with this name. Fails with `NO_SUCH_RECORD` if there is none.
   public Template get(String name) {
     if (BuiltIn.isReserved(name)) {
       return BuiltIn.named(name).orElseThrow();
@@ -41,7 +42,7 @@ public final class Templates {
                     .formatted(Text.printable(name))));
   }
 
-  /// Adds a template, or replaces the caller's template of its name.
+  /// Adds a template, replacing any of the caller's templates that has the same name.
   public NamedTemplate add(Template template) {
     return millrace.call(
         AnalysisOperations.ADD_TEMPLATE,

@@ -12,7 +12,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Random;
 
-/// The sample recordings.
+/// Generates the synthetic sample recordings that are offered in an empty console and used in
+/// tests.
 public final class Samples {
   private static final LocalDateTime START = LocalDateTime.of(2025, 1, 1, 8, 0);
   private static final int ECG_HERTZ = 250;

@@ -23,9 +23,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/// The parsed and validated output files of one run of a script. Its strings are printable and
-/// short. Pure.
+/// The parsed and validated output of one run of a user's analysis script. The script's files are
+/// untrusted, so all strings are made printable and truncated. This class does no I/O.
 ///
+/// @param figures the named numeric results in `figures.csv`
+/// @param findings the abnormalities listed in `findings.csv`, with the most severe first
 /// @param pictures the names of the PNG files. Formats that can contain scripts, such as SVG, are
 ///   rejected
 record ScriptOutput(List<Figure> figures, List<Finding> findings, List<String> pictures) {
@@ -133,7 +135,8 @@ record ScriptOutput(List<Figure> figures, List<Finding> findings, List<String> p
     return findings;
   }
 
-  /// The cells of these columns. Other columns are ignored, such as the row names of R and pandas.
+  /// Reads a CSV file, and returns each row's cells for the named columns. Other columns are
+  /// ignored, such as the row names that R and pandas add.
   private static List<List<String>> rows(
       Map<String, Bytes> files, String file, List<String> columns) throws Invalid {
     byte[] bytes = files.getOrDefault(file, Bytes.EMPTY).toArray();

@@ -20,9 +20,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 
-/// Runs a script once for each person in a recording, over that person's cleaned rows. A script
-/// failure is recorded in the report instead of failing the job, so that the built-in findings are
-/// kept. Not thread-safe. See decision 172.
+/// Runs a user's own analysis script once for each person in a recording, over that person's
+/// cleaned rows. A script failure is recorded in the report instead of failing the job, so that the
+/// built-in analysis results are kept. Not thread-safe. See decision 172.
 public final class ScriptRuns {
   public static final String CLEANED = "cleaned.csv";
 

@@ -5,9 +5,9 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// A note in an EDF+ file, such as a stage of sleep.
+/// A text annotation in an EDF+ file, such as a sleep stage.
 ///
-/// @param durationSeconds NaN if it has none
+/// @param durationSeconds the annotation's duration, or NaN if it has none
 record Annotation(double seconds, double durationSeconds, String text) {
   /// Matches an EDF+ annotation list: an onset, an optional duration, and texts that each end with
   /// byte 20.

@@ -6,7 +6,8 @@ import dev.millrace.tables.CsvWriter;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/// Writes `annotations.csv`, if there is an annotation. Not thread-safe.
+/// Writes a recording's annotations to `annotations.csv`. The file is created only if there is at
+/// least one annotation. Not thread-safe.
 final class AnnotationTable {
   private final Output output;
   private final RecordingClock clock;

@@ -2,11 +2,13 @@ package dev.millrace.analysis.signal;
 
 import java.util.regex.Pattern;
 
-/// One signal of a recording.
+/// One signal of a WFDB or EDF recording, such as an ECG lead. Recordings are read in *frames*,
+/// each of which holds the samples of all channels for a fixed period.
 ///
 /// @param samplesPerFrame the number of samples in a frame. They are evenly spaced, and the first
 ///   is at the start of the frame
-/// @param resolution the smallest difference between two of the signal's values
+/// @param resolution the smallest difference between two of the signal's values, also called a
+///   *step*
 record Channel(String name, String unit, int samplesPerFrame, double resolution) {
   /// The unit of an uncalibrated signal: analog-to-digital converter steps.
   static final String STEPS = "adu";
@@ -18,7 +20,7 @@ record Channel(String name, String unit, int samplesPerFrame, double resolution)
     return new Channel(other, unit, samplesPerFrame, resolution);
   }
 
-  /// The heading of its column.
+  /// Returns the channel's column heading, such as `HR [bpm]`.
   String heading() {
     return unit.isEmpty() ? name : name + " [" + unit + "]";
   }
@@ -27,7 +29,8 @@ record Channel(String name, String unit, int samplesPerFrame, double resolution)
     return unit.isEmpty() || VOLTS.matcher(unit).matches();
   }
 
-  /// Whether its unit is that of a sensor's output, which no vital sign has.
+  /// Whether the unit is a raw sensor unit, such as volts or ohms, which no vital sign is measured
+  /// in.
   boolean isRaw() {
     return VOLTS.matcher(unit).matches() || RAW.matcher(unit).matches();
   }

@@ -13,8 +13,9 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// Cleans, counts and charts the samples of one channel of a recording with waveforms. Not
-/// thread-safe.
+/// Processes the samples of one channel of an EDF or WFDB recording: it drops or flags values that
+/// are out of range or mean "no signal", counts them for the report, and writes the channel's
+/// chart. Not thread-safe.
 final class ChannelProcessor {
   final Channel channel;
   final int decimals;
@@ -27,7 +28,8 @@ final class ChannelProcessor {
   private final @Nullable ChartWriter chart;
   private boolean complete;
 
-  /// @param sign whether the channel is a vital sign, which already has a chart
+  /// @param sign whether the channel is a vital sign, such as a heart rate, rather than a waveform.
+  ///   A vital sign already has a chart
   /// @param signs the statistics of all vital signs
   ChannelProcessor(
       Channel channel,
@@ -95,7 +97,7 @@ final class ChannelProcessor {
     }
   }
 
-  /// Whether every row of the last batch had an ordinary sample for this channel.
+  /// Whether every row of the last batch had a valid, in-range sample for this channel.
   boolean wasComplete() {
     return complete;
   }

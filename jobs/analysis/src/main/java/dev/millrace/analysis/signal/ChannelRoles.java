@@ -16,8 +16,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/// Decides for each channel, from its name, unit, rate and values, whether it is a lead of an ECG,
-/// a vital sign, or another waveform.
+/// Classifies each channel of a WFDB or EDF recording as an ECG lead, a vital sign ("sign") or
+/// another waveform, based on its name, unit, sampling rate and values.
 final class ChannelRoles {
   /// If no channel is faster than this, all channels are treated as measurements, regardless of
   /// their names.
@@ -28,7 +28,8 @@ final class ChannelRoles {
   /// Channels with these names often pick up the heart, but are not an ECG.
   private static final Pattern OTHER_ORGAN = Pattern.compile(".*(?:e[emo]g|chin|leg|pleth|ppg).*");
 
-  /// Within a breath, a vital sign moves by less than this share of its value.
+  /// A vital sign varies by less than this fraction of its value within `BREATH_SECONDS`. A
+  /// waveform varies more.
   private static final double STEADY_SHARE = 0.15;
 
   private static final double BREATH_SECONDS = 3;
@@ -65,7 +66,8 @@ final class ChannelRoles {
     return channels;
   }
 
-  /// The channels in which beats are searched. They have the same rate.
+  /// Returns the indexes of the channels in which to detect heartbeats. They all have the same
+  /// sampling rate.
   List<Integer> leads() {
     return leads;
   }
@@ -138,7 +140,8 @@ final class ChannelRoles {
     return where(i -> !allLeads.contains(i) && (known.test(i) ? steady.test(i) : slow));
   }
 
-  /// Whether the values mostly hold, or move little.
+  /// Whether the samples look like a vital sign instead of a waveform: in most three-second
+  /// windows, they either take only a few distinct values or vary little.
   private static boolean isSteady(double[] samples, double hertz) {
     int length = (int) Math.ceil(BREATH_SECONDS * hertz);
     int votes = 0;

@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// The annotation signals of an EDF+ or BDF+ file. They are read fastest in the order of the data
-/// records. Not thread-safe.
+/// Reads the annotation signals of an EDF+ or BDF+ file. Reading is fastest if the data records are
+/// requested in order. Not thread-safe.
 final class EdfAnnotations {
   private static final int BUFFER_BYTES = 1 << 18;
   private static final Pattern ONSET = Pattern.compile("([-+]\\d+(?:\\.\\d*)?)[\\x14\\x15]");
@@ -25,7 +25,7 @@ final class EdfAnnotations {
     this.recordBytes = header.recordBytes();
   }
 
-  /// How many whole data records with annotation signals the file has.
+  /// Returns the number of complete data records in the file, or 0 if it has no annotation signals.
   long records() {
     boolean any =
         header.signals().stream().anyMatch(one -> one.isAnnotations() && one.samples() > 0);
@@ -40,7 +40,7 @@ final class EdfAnnotations {
     return Math.abs(seconds) <= SignalReader.MAX_SECONDS ? seconds : Double.NaN;
   }
 
-  /// The annotations of a data record, with times after `originSeconds`.
+  /// Returns the annotations of a data record, with their times relative to `originSeconds`.
   List<Annotation> of(long record, double originSeconds) {
     return Annotation.parse(lists(record), originSeconds);
   }

@@ -9,7 +9,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// Reads EDF, EDF+, BDF and BDF+.
+/// Reads recordings in the European Data Format (EDF and EDF+) and its 24-bit variant (BDF and
+/// BDF+). Each data record in the file becomes one frame.
 final class EdfReader implements SignalReader {
   private static final int BUFFER_BYTES = 1 << 20;
 
@@ -20,7 +21,8 @@ final class EdfReader implements SignalReader {
 
   private final EdfAnnotations annotations;
 
-  /// The onset of the first data record that has one, which is second 0.
+  /// The start time of the first data record that states one, in seconds after the header's start
+  /// time. It becomes second 0 of the recording.
   private double firstOnset = Double.NaN;
 
   /// @throws UnreadableTableException if the header is wrong, or no signal can be used

@@ -3,7 +3,8 @@ package dev.millrace.analysis.signal;
 import java.util.stream.IntStream;
 import java.util.zip.DataFormatException;
 
-/// The bits of a FLAC stream, the highest first, and their checksum. Not thread-safe.
+/// Reads a FLAC stream bit by bit, most significant bit first, and computes each frame's CRC-16.
+/// Not thread-safe.
 final class FlacBits {
   private static final int POLYNOMIAL = 0x8005;
   private static final int[] CRC = IntStream.range(0, 256).map(FlacBits::crcOf).toArray();

@@ -15,7 +15,8 @@ final class FlacDecoder {
   private static final int STREAM_INFO_BYTES = 34;
   private static final int SYNC = 0x7ffc;
 
-  // Codes for two channels of which one is stored as their difference, the side.
+  // Channel assignment codes for a stereo pair in which one channel (the "side") is stored as the
+  // difference between the two.
   private static final int LEFT_SIDE = 8;
   private static final int SIDE_RIGHT = 9;
   private static final int MID_SIDE = 10;
@@ -28,7 +29,8 @@ final class FlacDecoder {
 
   private static final int[][] FIXED_PREDICTORS = {{}, {1}, {2, -1}, {3, -3, 1}, {4, -6, 4, -1}};
 
-  /// A block has at most this many samples for each byte of the buffer, which bounds the memory.
+  /// Limits memory use: a stream is rejected if its blocks have more than this many samples per
+  /// byte of the read buffer.
   private static final int SAMPLES_PER_BUFFER_BYTE = 8;
 
   private final FlacBits in;
@@ -106,7 +108,7 @@ final class FlacDecoder {
     }
   }
 
-  /// Sets the length, and returns the assignment of the channels.
+  /// Reads a frame header. Sets `length`, and returns the channel assignment code.
   private int readHeader() throws DataFormatException {
     in.beginFrame();
     require(in.unsigned(16) >> 1 == SYNC);
@@ -114,7 +116,7 @@ final class FlacDecoder {
     int rateCode = in.unsigned(4);
     int assignment = in.unsigned(4);
     in.unsigned(4); // the bits of a sample, again
-    // The frame's number is coded as a character is in UTF-8.
+    // Skip the frame number, which has a variable-length encoding like that of UTF-8.
     in.skipBytes(Integer.numberOfLeadingZeros(~(in.unsigned(8) << 24)) - 1);
     length =
         switch (lengthCode) {

@@ -5,9 +5,9 @@ import dev.millrace.tables.Source;
 import dev.millrace.tables.UnreadableTableException;
 import java.util.List;
 
-/// The samples of a WFDB signal file in FLAC. Each signal is a channel of the stream, and the
-/// header's offset counts samples. The file ends at its first damaged block, so it is decoded once
-/// to count the samples.
+/// Reads the samples of a FLAC-compressed WFDB signal file. Each signal is a channel of the FLAC
+/// stream, and the WFDB header's offset is measured in samples. The data is treated as ending at
+/// the first damaged block, so the constructor decodes the whole file once to count the samples.
 final class FlacSamples implements SampleInput {
   private final FlacDecoder decoder;
   private final int perFrame;

@@ -5,7 +5,9 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/// Turns frames into rows. A row is a time at which at least one channel has a sample.
+/// Converts a recording's frames into table rows. A *frame* holds the samples of all channels for a
+/// fixed period, and the channels may have different sampling rates. There is one row for each time
+/// at which at least one channel has a sample.
 final class FrameRows {
   /// Marks a channel that has no sample at a row's time. This is different from a missing value,
   /// which is NaN.

@@ -9,8 +9,8 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 
-/// Writes CSV rows of rounded numbers without making a string for each, because a day of one lead
-/// has 31 million rows. Not thread-safe.
+/// Writes CSV rows of rounded numbers without allocating a string for each number, because one day
+/// of a single ECG lead has 31 million rows. Not thread-safe.
 final class NumberRows {
   private static final int MAX_DECIMALS = 18;
 
@@ -23,7 +23,7 @@ final class NumberRows {
   private static final int MAX_KNOWN_VALUE = 99_999;
   private static final long[] POWERS = new long[MAX_DECIMALS + 1];
 
-  /// Holds the same powers, so that no cell converts one.
+  /// The powers of ten in `POWERS` as doubles, which saves a conversion for every cell.
   private static final double[] SCALES = new double[POWERS.length];
 
   /// The three ASCII digits of each number below 1,000, with the first digit in the lowest byte.
@@ -62,7 +62,8 @@ final class NumberRows {
     this.out = out;
   }
 
-  /// The decimals that show a tenth of `resolution`, so that no two values become the same.
+  /// Returns the number of decimal places needed to show a tenth of `resolution`, so that distinct
+  /// values stay distinct.
   static int decimals(double resolution) {
     return (int) Math.max(0, Math.ceil(-StrictMath.log10(resolution) - 1e-9) + 1);
   }

@@ -1,12 +1,13 @@
 package dev.millrace.analysis.signal;
 
-/// The samples of a file in a [WfdbFormat] that is not compressed.
+/// Reads the samples of an uncompressed WFDB signal file, in any such [WfdbFormat].
 final class PackedSamples implements SampleInput {
   private final ByteInput bytes;
   private final WfdbFormat format;
   private final long count;
 
-  /// The samples of a pair or a triple that are still to come. The next one has the lowest bits.
+  /// Some formats pack two or three samples together. This holds the unread samples of the current
+  /// group, with the next one in the lowest bits.
   private int group;
 
   private int grouped;

@@ -46,7 +46,8 @@ final class Preview implements SignalReader.Frames {
     }
   }
 
-  /// The samples of a channel that are not missing. A channel that does not change has none.
+  /// Returns the samples collected for a channel, without missing values. The result is empty if
+  /// the channel's value never changed.
   double[] samples(int channel) {
     return Arrays.copyOf(channels[channel].samples, channels[channel].count);
   }

@@ -1,12 +1,13 @@
 package dev.millrace.analysis.signal;
 
-/// The samples of a WFDB signal file: frame after frame, and in a frame signal after signal. Not
+/// Reads the samples of a WFDB signal file in stored order: frame by frame, and within each frame
+/// signal by signal. A frame holds the samples of all signals for one sampling interval. Not
 /// thread-safe.
 interface SampleInput {
   /// How many samples the file has.
   long count();
 
-  /// Whether bytes that cannot be decoded follow those samples.
+  /// Whether the readable samples are followed by bytes that can't be decoded.
   default boolean damaged() {
     return false;
   }

@@ -4,8 +4,9 @@ import dev.millrace.analysis.report.RecordingClock;
 import java.io.IOException;
 import java.util.List;
 
-/// A recording whose header has been read. A frame has the samples of all channels for a fixed
-/// time: one sampling interval in WFDB, one data record in EDF.
+/// Reads a WFDB or EDF recording as a sequence of frames. The header has already been parsed. A
+/// *frame* holds the samples of all channels for a fixed period: one sampling interval in WFDB, or
+/// one data record in EDF.
 interface SignalReader {
   int MAX_CHANNELS = 512;
   int MAX_FRAME_SAMPLES = 1 << 21;
@@ -21,18 +22,19 @@ interface SignalReader {
   /// The clock's second 0 is the start of the first frame.
   RecordingClock clock();
 
-  /// Passes on the notes that the recording has.
+  /// Adds the recording's annotations to `table`.
   default void readAnnotations(AnnotationTable table) throws IOException {}
 
-  /// Passes on all frames in the order of time. It can be called several times.
+  /// Passes all frames to `frames` in time order. This method can be called more than once.
   void read(Frames frames) throws IOException;
 
   /// Receives the frames that a reader produces.
   interface Frames {
-    /// Takes the next frame.
+    /// Receives the next frame.
     ///
-    /// @param seconds the start of the frame, after that of the first one
-    /// @param values channel after channel, with NaN for a missing sample; the array is reused
+    /// @param seconds the start of the frame, relative to the start of the first frame
+    /// @param values all samples of the first channel, then those of the second, and so on, with
+    ///   NaN for a missing sample. The array is reused
     void frame(double seconds, double[] values) throws IOException;
 
     /// Takes `count` evenly spaced frames in which each channel has one sample.
@@ -53,7 +55,8 @@ interface SignalReader {
       return true;
     }
 
-    /// Notes frames that the recording should have, but that can't be used.
+    /// Reports `count` frames that are missing or unusable. `place` describes their location in the
+    /// file.
     void reject(long count, String reason, String place) throws IOException;
   }
 }

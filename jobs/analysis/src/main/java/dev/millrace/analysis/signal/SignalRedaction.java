@@ -115,7 +115,8 @@ public final class SignalRedaction {
       }
     }
 
-    /// The length of the match at the beginning of a range.
+    /// Returns the number of bytes at the start of a range that match `pattern` and so must not be
+    /// blanked.
     private int kept(Pattern pattern, Span read, long from, long to) {
       byte[] bytes;
       if (from >= read.position && to <= read.end()) {

@@ -21,7 +21,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/// Analyses WFDB records, and EDF and BDF files.
+/// The entry point for analysing recordings of sampled signals: WFDB records, and EDF and BDF
+/// files. Vital sign channels go to the table analysis, and the other channels are analysed as
+/// waveforms.
 public final class Signals {
   /// The heading of the column with the seconds.
   static final String TIME = "Time [s]";
@@ -32,7 +34,8 @@ public final class Signals {
 
   private Signals() {}
 
-  /// Whether a file is the main one of a recording, by its name.
+  /// Whether the file name is that of a signal recording's main file: a WFDB header, or an EDF or
+  /// BDF file.
   public static boolean isMain(String fileName) {
     return isWfdb(fileName) || fileName.toLowerCase(Locale.ROOT).matches("(?s).*\\.[eb]df");
   }
@@ -48,7 +51,7 @@ public final class Signals {
     return List.copyOf(names);
   }
 
-  /// Writes the results of a recording, all but its report.
+  /// Analyses a recording, and writes all result files except the report.
   ///
   /// @throws UnreadableTableException if it can't be analysed
   public static void analyse(

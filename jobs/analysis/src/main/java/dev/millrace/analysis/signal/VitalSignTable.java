@@ -13,9 +13,9 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Presents the vital signs of a signal recording as a table, so that they can be analysed like
-/// those in a CSV file. A sign that is stored at a waveform's rate only repeats its values, so the
-/// table keeps just the first value of each second. Not thread-safe.
+/// Presents the vital signs of an EDF or WFDB recording as a table, so that they can be analysed
+/// like those in a CSV file. A sign that is stored at a waveform's sampling rate only repeats its
+/// values, so the table keeps just the first value of each second. Not thread-safe.
 final class VitalSignTable implements SignalReader.Frames, Rows.Opener {
   private final Output output;
   private final Findings findings;
@@ -26,7 +26,7 @@ final class VitalSignTable implements SignalReader.Frames, Rows.Opener {
   private final EncryptedSpool spool;
   private final NumberRows table;
 
-  /// One column.
+  /// A channel that becomes one column of the table.
   private static final class Sign {
     final int index;
     final Channel channel;
@@ -46,7 +46,7 @@ final class VitalSignTable implements SignalReader.Frames, Rows.Opener {
     }
   }
 
-  /// Reads all frames.
+  /// Reads the whole recording, and writes the table to an encrypted scratch file.
   VitalSignTable(SignalReader reader, ChannelRoles roles, Output output, Findings findings)
       throws IOException {
     this.output = output;

@@ -15,10 +15,13 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Analyses a recording with waveforms in one pass: counts, `cleaned.csv`, `rejects.csv`, charts,
-/// and the beats of its leads. Not thread-safe.
+/// Analyses an EDF or WFDB recording in one pass. It counts and charts each channel's samples,
+/// writes `cleaned.csv` and `rejects.csv`, and passes ECG leads and arterial pressure waves to
+/// their own analyses. Not thread-safe.
 ///
-/// Rows are gathered into batches, so that each step is a short loop of its own.
+/// The reader delivers frames, which can hold several samples per channel. Each frame is split into
+/// rows, one for each time at which any channel has a sample. Rows are gathered into batches, so
+/// that each processing step is a short loop of its own.
 final class Waveforms implements SignalReader.Frames {
   private static final int BATCH_ROWS = 512;
 
@@ -50,7 +53,7 @@ final class Waveforms implements SignalReader.Frames {
   private final double[][] cells;
   private int batched;
 
-  /// @param signs the figures of the vital signs, if they could be analysed
+  /// @param signs the statistics of the vital signs, or an empty map if they could not be analysed
   Waveforms(
       SignalReader reader,
       ChannelRoles roles,

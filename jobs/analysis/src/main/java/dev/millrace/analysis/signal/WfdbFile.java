@@ -6,7 +6,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// One pass over a WFDB signal file, for those of its signals that have the same skew.
+/// Reads the samples of one WFDB signal file sequentially, and converts them to physical units. A
+/// file interleaves several signals in frames, each of which covers one sampling period. A signal
+/// with a skew starts that many frames into the file, so each instance reads only the signals that
+/// have the same skew.
 final class WfdbFile {
   private final Source source;
   private final Signal[] signals;
@@ -47,7 +50,7 @@ final class WfdbFile {
     return storedFrames;
   }
 
-  /// Whether bytes that cannot be decoded follow those frames.
+  /// Whether the complete frames are followed by bytes that can't be decoded.
   boolean damaged() {
     return input.damaged();
   }
@@ -65,7 +68,8 @@ final class WfdbFile {
     }
   }
 
-  /// Puts the next samples into `frame`. A skewed signal ends before the recording does.
+  /// Puts the next samples into `frame`. A skewed signal runs out before the recording ends, and
+  /// then yields NaN.
   void read(double[] frame) {
     boolean stored = framesLeft-- > 0;
     for (int i = 0; i < signals.length; i++) {

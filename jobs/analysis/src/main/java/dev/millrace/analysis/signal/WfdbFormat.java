@@ -8,15 +8,15 @@ import java.util.Optional;
 enum WfdbFormat {
   /// No samples are stored.
   NONE(0, 0),
-  /// Each byte is the difference from the signal's sample before.
+  /// Each byte is the difference from the signal's previous sample.
   DIFFERENCES(8, 8),
   BITS_16(16, 16),
   BITS_24(24, 24),
   BITS_32(32, 32),
   HIGH_BYTE_FIRST(61, 16),
-  /// 128 stands for 0.
+  /// Unsigned 8-bit samples, in which 128 stands for 0.
   OFFSET_8(80, 8),
-  /// 32,768 stands for 0.
+  /// Unsigned 16-bit samples, in which 32,768 stands for 0.
   OFFSET_16(160, 16),
   /// Samples a and b in three bytes: a7..a0, b11..b8 a11..a8, b7..b0.
   PAIRS(212, 12),
@@ -48,7 +48,8 @@ enum WfdbFormat {
     return code > 500;
   }
 
-  /// The sample that marks a missing value: the lowest one.
+  /// Returns the sample value that marks a missing sample, which is the lowest value that the
+  /// format can store.
   int invalid() {
     return this == DIFFERENCES ? Short.MIN_VALUE : -1 << (bits - 1);
   }

@@ -17,10 +17,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// A `.hea` file, as `header(5)` of the WFDB Applications Guide describes it. It has either signals
-/// or segments.
+/// A parsed `.hea` file, as described in `header(5)` of the WFDB Applications Guide. A header lists
+/// either signals or segments, which are consecutive parts of the record that have their own
+/// headers.
 ///
-/// @param frames 0 if the header does not say
+/// @param frames the record's length in frames (sampling periods), or 0 if the header does not give
+///   it
 record WfdbHeader(
     String file,
     double hertz,
@@ -59,7 +61,9 @@ record WfdbHeader(
 
   record Segment(String name, long frames) {}
 
-  /// @throws UnreadableTableException if the file is not a header, or uses what is not supported
+  /// Parses a header file.
+  ///
+  /// @throws UnreadableTableException if the file is not a header, or uses an unsupported feature
   static WfdbHeader read(Source source) {
     String file = source.name();
     if (source.sizeBytes() > MAX_BYTES) {

@@ -17,17 +17,20 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/// Reads a WFDB record of one or several segments.
+/// Reads a record in PhysioNet's WFDB format, and delivers it as frames (the samples of all
+/// channels for one sampling period). A record may consist of several consecutive segments, each
+/// with its own header.
 ///
-/// The channels are all signals that the headers name. A segment may lack some of them, and may
-/// have its own order and gains.
+/// The channels are all the signals that any of the headers lists. A segment may lack some of them,
+/// and may have its own order and gains.
 final class WfdbReader implements SignalReader {
-  /// The size of the buffers of all files that are read at the same time.
+  /// The total buffer size, shared by all files that are read at the same time.
   private static final int BUFFER_BYTES = 1 << 20;
 
   private static final int BATCH_FRAMES = 1024;
 
-  /// The second signal of a header that has the name `ECG` is `("ECG", 2)`.
+  /// Identifies a signal across segments, even if names repeat. For example, the second signal
+  /// named `ECG` in a header is `("ECG", 2)`.
   private record Key(String name, int occurrence) {}
 
   private final Recording recording;
@@ -93,6 +96,9 @@ final class WfdbReader implements SignalReader {
     }
   }
 
+  /// Reads one segment, or the whole record if it has no segments.
+  ///
+  /// @param first the index of the segment's first frame in the record
   /// @param declared how many frames the segment should have; 0 if that is not known
   private void read(WfdbHeader segment, long first, long declared, double[] frame, Frames frames)
       throws IOException {
@@ -133,7 +139,8 @@ final class WfdbReader implements SignalReader {
     }
   }
 
-  /// Returns false if no more frames are wanted.
+  /// Delivers `count` frames from the files to `frames`. Returns false if the receiver wanted no
+  /// more before the end.
   private boolean passAll(WfdbFile[] files, long first, long count, double[] frame, Frames frames)
       throws IOException {
     boolean plain =
@@ -181,7 +188,7 @@ final class WfdbReader implements SignalReader {
           "%s: the samples of %s do not match the checksum in the header: the file may be damaged"
               .formatted(file.name(), name));
     }
-    // The last pair or triple may be padded.
+    // Formats that pack samples in pairs or triples may add up to two samples of padding.
     if (file.storedFrames() > declared + 2) {
       warnings.accept(
           "%s has %s frames, but only the %s that the header declares were read"

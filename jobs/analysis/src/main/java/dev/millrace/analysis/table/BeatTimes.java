@@ -9,7 +9,8 @@ import dev.millrace.analysis.vitals.Observation;
 import dev.millrace.analysis.vitals.Timeline;
 import java.io.IOException;
 
-/// Passes the times of a table's rows to the analysis of RR intervals. Not thread-safe.
+/// Analyses a table in which each row is one heartbeat, by passing the time between successive rows
+/// to `IntervalAnalysis` as RR intervals. Not thread-safe.
 final class BeatTimes implements Algorithm {
   private final Timeline timeline;
   private final IntervalAnalysis analysis;

@@ -17,7 +17,9 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.DoubleStream;
 
-/// Reads the cells of one field, and checks them against its rules. Thread-safe.
+/// Parses the cells of one field (a vital sign or other value in a table), and checks them against
+/// the field's valid range and its codes for "missing" and "no signal". Each result is appended to
+/// a `Cells` list with a state that says whether the value can be used. Thread-safe.
 final class CellReader {
   private static final Pattern OFF_SCALE =
       Pattern.compile("(?i)lo|low|hi|high|over|under|ovr|ovf|[<>]+|(?:over|under) ?range");
@@ -47,12 +49,14 @@ final class CellReader {
   private final boolean oxygen;
   private final OxygenUnit oxygenUnit;
 
-  // These are scaled integers, as in `EvenRows`.
+  // The range and the excluded codes that `isOrdinary` tests, multiplied by `EvenRows.SCALE`.
   private final long lowestOrdinary;
   private final long highestOrdinary;
   private final long[] codes;
 
-  /// @param item whether the field is an item, which may have both numbers and texts
+  /// @param item whether the field comes from a table with one row per measurement, where it may
+  ///   have both numbers and texts
+  /// @param mark the decimal mark
   CellReader(int index, Field field, boolean item, MissingCodes missing, char mark) {
     Column column = field.column();
     this.index = index;
@@ -116,7 +120,8 @@ final class CellReader {
     return ALARM.matcher(text).matches();
   }
 
-  /// Whether a cell of a wide table has nothing. Among numbers, a hyphen is an empty cell.
+  /// Whether a cell counts as empty in a table with one column per vital sign. In a numeric column,
+  /// a lone hyphen counts too.
   boolean isEmpty(String text) {
     return text.isEmpty() || (numeric && text.length() == 1 && text.charAt(0) == '-');
   }
@@ -130,7 +135,8 @@ final class CellReader {
     }
   }
 
-  /// Reads a cell if it is a plain number, without making a string of it.
+  /// Reads a cell if it is a plain number, without allocating a string, and returns whether it was
+  /// one.
   boolean readNumber(List<String> row, int column, Cells into) {
     double number = numeric ? PlainCells.number(row, column, mark) : Double.NaN;
     if (!Double.isNaN(number)) {

@@ -19,9 +19,10 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Receives the rows that are kept, writes them to `cleaned.csv`, and passes the values of each
-/// person and time to the algorithms. Both are done in blocks, on other slots if any are free. Not
-/// thread-safe.
+/// The last stage of cleaning a table. It receives the sorted rows that were neither rejected nor
+/// duplicates, and writes them to `cleaned.csv`. It also groups them into moments (all values of
+/// one person at one time), which it passes to the analysis algorithms. Both are done in blocks, in
+/// parallel if the worker has free task slots. Not thread-safe.
 final class CleanedRowSink implements ExternalSort.Sink, AutoCloseable {
   private static final int MAX_ROWS_AT_A_TIME = 256;
   private static final int BLOCK_BYTES = 1 << 18;
@@ -41,8 +42,8 @@ final class CleanedRowSink implements ExternalSort.Sink, AutoCloseable {
   /// too.
   private final double[][] doubtfulCodes;
 
-  /// The rows of the current block. An entry that carries following rows represents only those
-  /// rows.
+  /// The rows of the current block. An entry that carries `EvenRows` represents only those rows,
+  /// and not its own.
   private List<Reading> rows = new ArrayList<>();
 
   private List<Moments> moments = new ArrayList<>();
@@ -127,7 +128,8 @@ final class CleanedRowSink implements ExternalSort.Sink, AutoCloseable {
     blockBytes += row.heapBytes() + (count - 1) * row.person().length();
   }
 
-  /// Completes the file and the algorithms, after at least one row.
+  /// Flushes the remaining rows, and finishes the file and the algorithms. At least one row must
+  /// have been added.
   void finish() throws IOException {
     endMoment();
     endBlock();

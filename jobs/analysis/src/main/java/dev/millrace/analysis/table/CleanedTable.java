@@ -16,7 +16,9 @@ import java.util.StringJoiner;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/// Formats the rows of `cleaned.csv`. Thread-safe.
+/// Formats the rows of `cleaned.csv`, the normalized copy of an analysed table. The input either
+/// has one column per field, or has one row per measurement, in which case the row's measurement is
+/// called its item. Thread-safe.
 final class CleanedTable {
   private static final int MAX_NUMBER_BYTES = 12;
 
@@ -24,7 +26,8 @@ final class CleanedTable {
   private final Fields fields;
   private final TimeWriter clock;
 
-  /// The fields of columns come before those of items.
+  /// The number of fields that come from ordinary columns. They have the lowest field indexes, and
+  /// the fields of items follow.
   private final int columnFields;
 
   CleanedTable(Layout layout, TimeWriter clock) {
@@ -49,8 +52,8 @@ final class CleanedTable {
     csv.endRow();
   }
 
-  /// Formats `count` rows. An entry that carries a block of following rows is written as just that
-  /// block.
+  /// Formats entries that represent `count` rows in total. If an entry carries a block of
+  /// `EvenRows`, only that block is written, because the entry's own row is listed separately.
   byte[] format(List<Reading> rows, int count) throws IOException {
     var bytes = new ByteArrayOutputStream(48 * count);
     var csv = new CsvWriter(bytes);
@@ -94,7 +97,8 @@ final class CleanedTable {
     }
   }
 
-  /// Writes a value of [EvenRows] without trailing zeros, and returns the place after it.
+  /// Writes a scaled value from [EvenRows] as a decimal without trailing zeros, and returns the
+  /// index after its last character.
   private static int writeNumber(int scaled, byte[] text, int from) {
     int whole = scaled / EvenRows.SCALE;
     int end = from + 1;

@@ -30,6 +30,8 @@ import org.jspecify.annotations.Nullable;
 /// database can export rows in any order. Waveform samples are never interleaved like that, so in a
 /// waveform, new values at such times also begin a new stretch.
 final class ClockSteps {
+  /// A backward step is examined only if at least this many rows before and after it are in time
+  /// order.
   private static final int MIN_RUN = 5;
   private static final int MIN_PROBES = 3;
   private static final int MAX_PROBES = 32;
@@ -203,7 +205,8 @@ final class ClockSteps {
     return !steps.isEmpty();
   }
 
-  /// Returns the row with its stretch number set. Call this after [#decide].
+  /// Returns the row with its stretch number, which is how many times its series' clock was set
+  /// back before it. Call this after [#decide].
   Reading place(Reading row) {
     int stretch = 0;
     for (Step step : state(row).steps) {

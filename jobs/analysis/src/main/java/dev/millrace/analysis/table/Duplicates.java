@@ -112,8 +112,9 @@ final class Duplicates implements ExternalSort.Sink {
     kept.addFollowing(head, rows);
   }
 
-  /// Adds a text value. An item may have several different texts at the same time, such as a list
-  /// of ticked boxes.
+  /// Adds a text value in a table with one row per measurement. A measurement may have several
+  /// different texts at the same time, such as a list of ticked boxes, so only identical texts are
+  /// duplicates.
   private void addText(Reading row, Reading earlier) throws IOException {
     lineOfText.put(earlier.cells().text(0), earlier.line());
     Long equal =
@@ -127,7 +128,7 @@ final class Duplicates implements ExternalSort.Sink {
     }
   }
 
-  /// Keeps a row even if it has the same time as the previous one.
+  /// Keeps a waveform sample, even if it has the same time as the previous one.
   void addSample(Reading row) throws IOException {
     if (first != null && first.hasKeyOf(row)) {
       changeLog.tally(

@@ -11,14 +11,17 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A fast path that reads the rows following an already checked row, as long as they have the same
-/// labels and empty cells, ordinary numbers, and evenly spaced times. Any other row is left to
-/// [RowReader]. Not thread-safe.
+/// A fast path for parsing regular monitor tables. Starting after a row that has been fully
+/// validated, it reads the following rows straight from their text into a compact `EvenRows` block.
+/// It continues as long as the rows are evenly spaced in time, have the same labels and empty
+/// cells, and contain only valid numbers. Any other row is left to [RowReader]. Not thread-safe.
 final class EvenRowScanner {
   /// The length of `2027-03-14 08:00:00`.
   private static final int ISO_CHARS = 19;
 
   private static final int MAX_NUMBER_CHARS = 8;
+
+  /// A stamp is a time as `TimeParser` encodes it: microseconds, shifted left by one bit.
   private static final long STAMPS_PER_SECOND = 2_000_000;
 
   private final TimeParser parser;
@@ -124,7 +127,8 @@ final class EvenRowScanner {
     return at == text.length() + 1;
   }
 
-  /// Returns the end of the number, or -1.
+  /// Parses a number starting at `from` and appends it to `values`. Returns the index after it, or
+  /// -1 if the value needs more than the fast path.
   private int readNumber(String text, int from, CellReader reader) {
     int limit = Math.min(text.length(), from + MAX_NUMBER_CHARS);
     int at = from;
@@ -144,7 +148,8 @@ final class EvenRowScanner {
     return reader.isOrdinary(scaled) ? at : -1;
   }
 
-  /// Returns the end of the time, or -1.
+  /// Parses a time starting at `from` into `stamp`. Returns the index after it, or -1 if it is not
+  /// a valid time.
   private int readTime(String text, int from) {
     int end = from + ISO_CHARS;
     if (minute != null

@@ -14,14 +14,19 @@ import java.util.Objects;
 import java.util.PriorityQueue;
 import org.jspecify.annotations.Nullable;
 
-/// Sorts any number of readings in bounded memory, by merging sorted runs (Knuth, volume 3, 5.4).
-/// Input that is in order already is one run. Not thread-safe.
+/// Sorts any number of readings (parsed table rows) in bounded memory, by writing sorted runs to
+/// encrypted scratch files and merging them (Knuth, volume 3, 5.4). Input that is already in order
+/// becomes a single run. Not thread-safe.
+///
+/// A reading may carry a compact block of the evenly spaced rows that follow it. The block passes
+/// through the sort as a unit, unless other rows have to be placed among its rows.
 final class ExternalSort {
   private static final int FAN_IN = 32;
   private static final int BLOCK_BYTES = 1 << 15;
 
-  /// After this many rows in order, a backward step starts a new run directly, without sorting.
-  /// This typically happens when the next person begins.
+  /// If a row is out of order after at least this many ordered rows, it starts a new run directly
+  /// instead of being buffered for sorting. This typically happens where the next person's rows
+  /// begin.
   private static final int LONG_STRETCH_ROWS = 4096;
 
   private final Comparator<Reading> order;
@@ -36,8 +41,8 @@ final class ExternalSort {
   interface Sink {
     void add(Reading reading) throws IOException;
 
-    /// Receives the block of rows that follow `first`. No other row of the same person has any of
-    /// their times.
+    /// Receives the block of rows that follow `first`. The sort guarantees that no other row of the
+    /// same person has the same time as a row in the block.
     default void addFollowing(Reading first, EvenRows rows) throws IOException {
       for (int i = 0; i < rows.count(); i++) {
         add(first.follower(rows, i));

@@ -11,7 +11,8 @@ import dev.millrace.analysis.vitals.Observation;
 import dev.millrace.analysis.vitals.Timeline;
 import java.io.IOException;
 
-/// Passes one column of a table to the analysis of RR intervals. Not thread-safe.
+/// Passes a table's column of RR intervals (the times between heartbeats) to `IntervalAnalysis`.
+/// Not thread-safe.
 final class IntervalTable implements Algorithm {
   private final int field;
   private final double unitMillis;

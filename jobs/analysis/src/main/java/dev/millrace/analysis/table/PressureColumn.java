@@ -9,7 +9,8 @@ import dev.millrace.analysis.vitals.Observation;
 import dev.millrace.analysis.vitals.Timeline;
 import java.io.IOException;
 
-/// Passes one column of a table on as the wave of an arterial line. Not thread-safe.
+/// Passes a table column that holds an arterial blood pressure waveform to `ArterialWave` for
+/// analysis. Not thread-safe.
 record PressureColumn(int field, Timeline timeline, ArterialWave wave) implements Algorithm {
   static boolean fits(Field field) {
     Column column = field.column();

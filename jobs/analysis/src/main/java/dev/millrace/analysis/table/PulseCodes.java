@@ -14,7 +14,7 @@ final class PulseCodes {
   /// A rate below this may be a status code.
   static final int MIN_RATE = 15;
 
-  /// Only a rate in this range shows that the other sensor still has a signal.
+  /// A rate from the other sensor is trusted as a real pulse only if it lies in this range.
   private static final double MIN_WITNESS = 30;
 
   private static final double MAX_WITNESS = 220;
@@ -26,7 +26,8 @@ final class PulseCodes {
   private final Fields fields;
   private final int[] pulses;
 
-  /// The latest value of each of the `pulses`, which is NaN if it was dropped, and its row.
+  /// The latest value of each heart rate field in `pulses` (NaN if it was dropped), and the row
+  /// that it came from.
   private final double[] rates;
 
   private final @Nullable Reading[] rows;
@@ -54,7 +55,9 @@ final class PulseCodes {
     }
   }
 
-  /// Marks the codes in a row as having no signal.
+  /// Marks a row's heart rates as "no signal" if they are status codes. A rate is a code if it is
+  /// below `MIN_RATE` or a known no-signal value, and differs from the other sensor's rate by more
+  /// than a factor of two.
   void drop(Reading row) {
     Cells cells = row.cells();
     for (int i = 0; pulses.length > 0 && i < cells.size(); i++) {

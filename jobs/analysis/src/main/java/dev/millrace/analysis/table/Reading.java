@@ -8,18 +8,21 @@ import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// One row of a table, after it has been parsed and validated.
+/// One row of a table, after it has been parsed and validated. Readings are sorted by
+/// [ExternalSort], so they also have a compact binary form.
 ///
-/// @param stretch how many times the clock of the row's series was set back before it
-/// @param following the evenly spaced rows on the next lines, if they go through the sort together
-///   with this row
+/// @param stretch the number of the section of the recording that contains this row. A new section
+///   begins whenever the clock is set back, and sections are sorted separately
+/// @param following a block of evenly spaced rows from the next lines of the file, which is sorted
+///   as a unit with this row, or null
 record Reading(
     Series series, int stretch, long micros, long line, Cells cells, @Nullable EvenRows following) {
   private static final short SAME_SERIES = -1;
 
-  /// Identifies a time series: a set of rows whose times are consecutive.
+  /// Identifies the time series that a row belongs to.
   ///
-  /// @param labels the person and key cells, plus the channel if each measurement has its own row
+  /// @param labels the cells of the person columns and of any additional key columns, plus the
+  ///   channel if each measurement has its own row
   record Series(String person, List<String> labels) {}
 
   Reading(Series series, int stretch, long micros, long line, Cells cells) {
@@ -30,7 +33,7 @@ record Reading(
     return new Reading(series, stretch, micros, line, cells, rows);
   }
 
-  /// Returns one of the rows that follow this one.
+  /// Returns the row at `index` in the block `rows`, which follows this row in the file.
   Reading follower(EvenRows rows, int index) {
     return new Reading(series, stretch, rows.micros(index), line + 1 + index, rows.cells(index));
   }
@@ -69,7 +72,7 @@ record Reading(
     return simultaneous(other) && series.equals(other.series);
   }
 
-  /// An upper estimate of its size on the heap.
+  /// Returns an upper estimate of this reading's size on the heap.
   int heapBytes() {
     int bytes =
         96

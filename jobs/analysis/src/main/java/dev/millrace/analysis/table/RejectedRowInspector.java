@@ -25,7 +25,8 @@ final class RejectedRowInspector {
   private static final int MAX_VALUES = 4;
   private static final int SHOWN_CHARS = 200;
 
-  /// One way to read a rejected row.
+  /// One possible interpretation of a rejected row. A row with too many or too few cells has
+  /// several, because the mismatch may be at any position.
   record Guess(String person, Cells cells) {}
 
   private final Fields fields;

@@ -10,8 +10,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Tells duplicate rows from samples that happen to be equal, in a high-rate table whose timestamps
-/// may be rounded. Not thread-safe. See `docs/design/analysis.md`.
+/// Distinguishes duplicate rows from samples that happen to be equal, in a high-rate table whose
+/// timestamps may be rounded. Not thread-safe. See `docs/design/analysis.md`.
 ///
 /// Each timestamp covers the interval between the midpoints to its neighbours, and the sampling
 /// rate determines how many samples fit in it. Without duplicates, the running surplus of rows over
@@ -120,7 +120,9 @@ final class RoundedTimes implements ExternalSort.Sink {
     }
   }
 
-  /// Returns the number of rows that may be samples.
+  /// Finds the rows of the current timestamp that equal an earlier one. Those from a different part
+  /// of the file are marked as duplicates, and the others are held back if the rate is steady.
+  /// Returns the number of rows that may still be samples.
   private int markEqualRows() {
     Map<List<Cells.Cell>, Long> lines = new HashMap<>();
     long lastLine = stamp.getFirst().row.line();

@@ -75,13 +75,14 @@ final class RowChangeLog {
     note(line, "", "duplicate of line " + keptLine, text);
   }
 
-  /// Notes a value, and counts it for a warning.
+  /// Logs a changed or suspicious value in `changes.csv`, and counts it towards a warning in the
+  /// report.
   void value(long line, String column, String reason, String text) throws IOException {
     note(line, column, reason, text);
     tally(column + ": " + reason, line, text);
   }
 
-  /// Notes something that needs no warning.
+  /// Logs an entry in `changes.csv` without raising a warning.
   void note(long line, String column, String reason, String text) throws IOException {
     changes.number(line).text(column).text(reason).text(text).endRow();
   }

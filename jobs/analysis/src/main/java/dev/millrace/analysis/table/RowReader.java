@@ -27,8 +27,10 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Parses rows and validates them against the template, doing only the checks that don't depend on
-/// other rows. Thread-safe.
+/// Parses the rows of a table and validates them against the template (the analysis settings),
+/// doing only the checks that don't depend on other rows. Thread-safe.
+///
+/// As a fast path, [EvenRowScanner] reads a sequence of evenly spaced rows as one block.
 final class RowReader {
   private static final int MAX_CHARS = 200_000;
   private static final int MAX_GUESSES = 32;
@@ -46,9 +48,10 @@ final class RowReader {
   record Valid(long line, String text, Reading.Series series, long stamp, Cells cells)
       implements Outcome {}
 
-  /// A valid row with those that continue it. Another valid row follows them, one step later.
+  /// A valid row, together with the block of evenly spaced rows that follows it. The block is
+  /// always followed by another valid row, one time step later.
   ///
-  /// @param rows the same rows as `following`, in case they must be read one by one
+  /// @param rows the unparsed rows of `following`, in case they must be read one by one
   record Continued(Valid first, EvenRows following, List<Table.Row> rows) implements Outcome {}
 
   record Rejected(Table.Row row, String reason) implements Outcome {}
@@ -104,9 +107,9 @@ final class RowReader {
         });
   }
 
-  /// Reads rows.
+  /// Parses and validates rows.
   ///
-  /// @param together whether the outcomes may include [Continued]
+  /// @param together whether evenly spaced rows may be returned as one [Continued] block
   List<Outcome> read(List<Table.Row> rows, boolean together) {
     EvenRowScanner scanner = together && linearClock && header.wide() ? scanner() : null;
     List<Outcome> outcomes = new ArrayList<>();
@@ -183,7 +186,8 @@ final class RowReader {
     }
   }
 
-  /// Returns the cells of a row, or null if its item is not known.
+  /// Returns the parsed cells of a row. In a table with one row per measurement, returns null if
+  /// the measurement's name is not known.
   private @Nullable Cells cells(List<String> texts) {
     var cells = new Cells(Math.min(columns.length, 64));
     if (!header.wide()) {

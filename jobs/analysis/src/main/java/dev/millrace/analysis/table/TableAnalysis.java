@@ -31,7 +31,9 @@ import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// The pipeline for a table: check the rows, sort them, remove duplicates, run the algorithms.
+/// Analyses a recording that is a table, such as a CSV file. It detects what the columns mean,
+/// validates and sorts the rows, removes duplicates, and passes the rows to the algorithms for
+/// waveforms, heartbeat intervals and vital signs.
 public final class TableAnalysis {
   private static final long SORT_BYTES = 8 << 20;
   private static final int BLOCK_CHARS = 1 << 17;
@@ -200,7 +202,8 @@ public final class TableAnalysis {
     take(reader.read(rows.rows(), false));
   }
 
-  /// Gives a row its time. Returns null if it is rejected.
+  /// Resolves a row's time and converts the row to a [Reading]. Returns null if the row is rejected
+  /// because its time is invalid.
   private @Nullable Reading accept(RowReader.Valid row) throws IOException {
     long micros = clock.read(row.stamp(), row.series(), row.line());
     if (micros == DateText.NONE) {
@@ -289,9 +292,9 @@ public final class TableAnalysis {
     }
   }
 
-  /// Re-sorts the rows into stretches if the clock was set back. This is skipped if the template
-  /// prefers later rows or forbids conflicts, because it has then already defined what repeated
-  /// times mean.
+  /// If the recording's clock was set back, sorts the rows again so that the sections before and
+  /// after the change stay separate. This is skipped if the template prefers later rows or forbids
+  /// conflicts, because it has then already defined what repeated times mean.
   private void separateStretches() throws IOException {
     if (conflict == Template.Conflict.FIRST && steps.decide(sort, changeLog, clock.writer())) {
       ExternalSort byTime = sort;
@@ -300,7 +303,8 @@ public final class TableAnalysis {
     }
   }
 
-  /// Returns the number of kept rows that are damaged.
+  /// Removes duplicates from the sorted rows, writes the rest to `cleaned`, and runs the algorithms
+  /// on them. Returns the number of kept rows that are damaged.
   private long clean(OutputStream cleaned) throws IOException {
     try (var kept =
         new CleanedRowSink(

@@ -21,8 +21,9 @@ import java.util.function.DoubleFunction;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// Counts and charts the waveforms of a table, and passes its leads to the ECG analysis, inserting
-/// missing samples for gaps. Not thread-safe.
+/// Processes the waveform columns of a table: it computes their statistics, writes their charts,
+/// and passes the ECG leads to the ECG analysis. Gaps in time are filled with missing samples. Not
+/// thread-safe.
 final class WaveTable implements Algorithm {
   /// The shortest step that counts as a gap. A shorter one may be caused by rounded timestamps.
   private static final long MIN_GAP_MICROS = 15_000;

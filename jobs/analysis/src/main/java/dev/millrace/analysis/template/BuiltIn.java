@@ -10,9 +10,10 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// The templates that come with Millrace. All have the rules for the usual vital signs.
+/// The built-in analysis templates. A [Template] specifies how a recording is read, checked and
+/// analysed. All of these include the rules for the usual vital signs.
 public final class BuiltIn {
-  /// Chooses the algorithm by the recording.
+  /// The default template, which chooses the algorithm according to the recording's contents.
   public static final Template STANDARD = TemplateJson.parse(resource("standard.json"));
 
   /// The templates that nodes running release 0.6.0 also know by name. All others are passed to
@@ -55,7 +56,8 @@ public final class BuiltIn {
     return List.of("standard", "vitals", "ecg").contains(name);
   }
 
-  /// Reads what [TemplateJson#argument] has written. Fails with INVALID_ARGUMENT.
+  /// Returns the template for a job argument written by [TemplateJson#argument], which is either a
+  /// built-in name or JSON. Fails with `INVALID_ARGUMENT` if it is neither.
   public static Template orJson(String nameOrJson) {
     return named(nameOrJson).orElseGet(() -> TemplateJson.parse(nameOrJson));
   }
@@ -80,7 +82,7 @@ public final class BuiltIn {
     return STANDARD.answer("name", algorithm).answer("algorithm.name", algorithm);
   }
 
-  /// The standard template with the limits of people who sleep or move.
+  /// Returns the standard template with limits adjusted for people who are asleep or active.
   private static Template of(Template.Setting setting, double highPulse, double highRespiration) {
     List<Column> columns =
         STANDARD.columns().stream()
@@ -105,7 +107,8 @@ public final class BuiltIn {
         .answer("name", "extended");
   }
 
-  /// The standard template with the limits of an age group. Mean pressures have none.
+  /// Returns the standard template with the limits for one age group of children. Mean blood
+  /// pressures have no limits.
   private static Template ofChild(
       String name, Range pulse, Range respiration, Range systolic, double highDiastolic) {
     List<Column> columns =

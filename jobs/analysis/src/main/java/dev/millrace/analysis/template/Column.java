@@ -7,7 +7,9 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
-/// The rules for one column of a table, or one channel of a signal.
+/// The part of an analysis [Template] that describes one table column or signal channel: its names,
+/// its possible values and its normal range. An *episode* is a period in which the values are
+/// outside the normal range.
 ///
 /// @param aliases other names that the column has in files. Case, spaces and punctuation are
 ///   ignored
@@ -17,10 +19,10 @@ import java.util.stream.Stream;
 /// @param noSignal values that a monitor writes for a loose sensor, which are dropped
 /// @param noSignalWith if this lists columns, a `noSignal` value that is also a possible reading is
 ///   dropped only when one of those columns has no signal either
-/// @param low the limit below which a kept value belongs to an episode
-/// @param high the limit above which a kept value belongs to an episode
+/// @param low the lower limit of the normal range
+/// @param high the upper limit of the normal range
 /// @param required whether the analysis fails for a file without this column
-/// @param news2 the NEWS2 parameter that this column provides
+/// @param news2 the parameter of NEWS2 (National Early Warning Score 2) that this column provides
 public record Column(
     String name,
     List<String> aliases,
@@ -76,7 +78,8 @@ public record Column(
         Optional.empty());
   }
 
-  /// The form in which names are compared: letters and digits, in lower case.
+  /// Normalizes a name for comparison, by keeping only its letters and digits and converting them
+  /// to lower case.
   public static String fold(String name) {
     StringBuilder folded = new StringBuilder();
     Normalizer.normalize(name, Normalizer.Form.NFKC)

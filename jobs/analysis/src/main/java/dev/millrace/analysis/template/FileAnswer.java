@@ -1,6 +1,7 @@
 package dev.millrace.analysis.template;
 
-/// A template setting that applies only to some files.
+/// A setting of an analysis [Template] that applies only to some files, as given by `--answer
+/// FILE:SETTING=VALUE`.
 ///
 /// @param match a file name, or the end of a path. `*` matches any characters
 public record FileAnswer(String match, String setting, String value) {

@@ -11,8 +11,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// The meanings of the words in a column name. Manufacturers join words in many ways and add their
-/// own, as in `NOM_PULS_OXIM_SAT_O2` or `noninvasivesystolic`. See decision 93.
+/// Works out which vital sign a column name refers to, by splitting the name into known words and
+/// mapping each to a `Term`. Manufacturers join words in many ways and add their own, as in
+/// `NOM_PULS_OXIM_SAT_O2` or `noninvasivesystolic`. See decision 93.
 ///
 /// @param understood whether all words were recognized
 public record NameWords(Set<Term> terms, boolean understood) {

@@ -4,8 +4,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BiPredicate;
 
-/// The rules for columns that the standard template doesn't check. `docs/analysis-cohort.md` has
-/// the sources of their limits.
+/// The rules for additional vital signs, such as EtCO2 and glucose, that the standard analysis
+/// template doesn't check. `docs/analysis-cohort.md` has the sources of their limits.
 public final class OptionalSigns {
   /// The name of a template's column that holds the intervals between heartbeats.
   public static final String INTERVALS = "IBI";
@@ -28,14 +28,16 @@ public final class OptionalSigns {
 
   private OptionalSigns() {}
 
-  /// The column that the answer `columns.NAME=sign` adds to a template that lacks it.
+  /// Returns the rules to add to a template when the user maps a column to one of these signs, with
+  /// `--answer columns.NAME=SIGN`.
   static Optional<Column> named(String sign) {
     return sign.equals(Template.BEATS) || sign.equalsIgnoreCase(INTERVALS)
         ? Optional.of(Column.plain(INTERVALS, Optional.empty(), Column.Type.NUMBER))
         : LIMITS.listed(sign);
   }
 
-  /// Returns the rules of a sign with converted limits, if a file has the sign in another unit.
+  /// Returns a vital sign's rules with the limits converted to the file's unit, or empty if the
+  /// file doesn't use one of the known alternative units.
   ///
   /// @param unit the file's unit, as [Units#known] spells it
   /// @param mostlyBetween tests whether most of the file's values are in a range

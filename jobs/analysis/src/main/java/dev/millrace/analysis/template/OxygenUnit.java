@@ -14,10 +14,12 @@ public enum OxygenUnit {
   HECTOPASCALS("hPa", "hpa|mbar", 100 / 1013.25),
   /// A percentage, or a fraction if it is at most 1.
   CONCENTRATION("%", "percent|pct|fi[o0]2|fraction|conc|konz", 1),
-  /// The size of each number shows whether it is a flow or a concentration.
+  /// The column states no unit, so the magnitude of each number decides whether it is a flow or a
+  /// concentration.
   UNKNOWN("", "", 1);
 
-  /// Sensors read room air as a little more or less than 21 %, but never as little as this.
+  /// Sensors read room air as slightly more or less than 21%. A concentration of `MIN_PERCENT` or
+  /// less is not a real reading, and one below `MAX_AIR_PERCENT` counts as room air.
   private static final double MIN_PERCENT = 15;
 
   private static final double MAX_AIR_PERCENT = 22;
@@ -71,7 +73,7 @@ public enum OxygenUnit {
     return this == CONCENTRATION && amount <= 1 ? Math.rint(1000 * amount) / 10 : factor * amount;
   }
 
-  /// Whether an amount can be a measurement. Any other is a device's error code.
+  /// Whether an amount is a plausible measurement. Other amounts are treated as device error codes.
   public boolean isPossible(double amount) {
     double converted = convert(amount);
     if (isFlow() || this == UNKNOWN) {

@@ -5,10 +5,11 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// A cell with a number, and perhaps a well-known unit after it, as in `97%`.
+/// The contents of a table cell that has a number, optionally followed by a well-known unit, as in
+/// `97%`.
 ///
-/// @param number with either decimal mark
-/// @param unit as it is written, or empty
+/// @param number the number as written, with either a decimal point or a decimal comma
+/// @param unit the unit as written, or an empty string
 public record Quantity(String number, String unit) {
   private static final Pattern MARKED =
       Pattern.compile(

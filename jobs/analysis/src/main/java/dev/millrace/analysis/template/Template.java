@@ -7,14 +7,16 @@ import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.stream.Stream;
 
-/// How a recording is read, checked and analysed. What a template leaves out is found in the file,
-/// or has a default. `docs/analysis.md` describes every field.
+/// The settings that specify how a patient monitor recording is read, checked and analysed.
+/// Anything that a template omits is detected from the file or has a default. If a file is
+/// ambiguous, the analysis asks a question, and the user's *answer* is applied as a changed
+/// setting. `docs/analysis.md` describes every field.
 ///
-/// @param version of this format: 1
-/// @param missing the texts that mean that a value is missing
+/// @param version the version of the template format, which must be 1
+/// @param missing the cell texts that denote a missing value
 /// @param person the columns that identify a person
-/// @param maxDamaged the share of damaged rows above which a recording fails
-/// @param files settings that hold only for some files
+/// @param maxDamaged the fraction of damaged rows above which the analysis fails
+/// @param files settings that apply only to some files
 public record Template(
     int version,
     String name,
@@ -102,7 +104,7 @@ public record Template(
     SLEEP,
     DAILY_LIFE;
 
-    /// The name of its built-in template.
+    /// Returns the name of the built-in template for this setting.
     public String template() {
       return switch (this) {
         case WARD -> "standard";
@@ -117,7 +119,8 @@ public record Template(
     ECG
   }
 
-  /// The column that a name stands for: by the template's names and aliases, or else by its words.
+  /// Returns the template's column for a name that appears in a file. The name is first compared
+  /// with the columns' names and aliases, and otherwise interpreted by [NameWords].
   public Optional<Column> column(String nameInFile) {
     return listed(nameInFile)
         .or(() ->

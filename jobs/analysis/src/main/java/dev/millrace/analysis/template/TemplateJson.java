@@ -27,7 +27,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Reads and checks templates. Every failure is an INVALID_ARGUMENT that names the field.
+/// Parses, validates and serializes analysis templates as JSON. Every failure is an
+/// `INVALID_ARGUMENT` error that identifies the invalid field.
 public final class TemplateJson {
   public static final int MAX_BYTES = 64 * 1024;
 
@@ -55,7 +56,8 @@ public final class TemplateJson {
     return new String(RecordJson.bytes(template), UTF_8);
   }
 
-  /// A template as the argument of a job: the name of a built-in one, or else its JSON.
+  /// Encodes a template as a job argument: its name if it is one of `BuiltIn.KNOWN_BY_NAME`, and
+  /// otherwise its JSON.
   public static String argument(Template template) {
     return BuiltIn.KNOWN_BY_NAME.contains(template) ? template.name() : compact(template);
   }

@@ -11,8 +11,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// The stored script and environment that a template specifies as a lab's own algorithm. The
-/// references have no versions, so each job uses the current ones.
+/// The user's own script that an analysis template specifies, and the software environment in which
+/// it runs. Both are stored files. The references have no versions, so each job uses the current
+/// ones.
 public record TemplateScript(ObjectRef file, Optional<ObjectRef> environment) {
   private static final Map<String, String> INTERPRETERS =
       Map.of("py", "python3", "r", "Rscript", "sh", "bash");
@@ -41,7 +42,7 @@ public record TemplateScript(ObjectRef file, Optional<ObjectRef> environment) {
     return ObjectRef.current(new BucketName(parts[0]), new ObjectKey(parts[1]));
   }
 
-  /// The program that runs a script of this name.
+  /// Returns the interpreter for a script, based on the extension of its file name.
   public static Optional<String> interpreter(String name) {
     return Optional.ofNullable(
         INTERPRETERS.get(name.substring(name.lastIndexOf('.') + 1).toLowerCase(Locale.ROOT)));

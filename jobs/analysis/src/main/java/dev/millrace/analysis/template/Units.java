@@ -9,7 +9,8 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// The spellings of well-known units.
+/// Recognizes the many spellings of common measurement units in column headings, and maps each to
+/// one canonical form. For example, `bpm` and `per min` both become `/min`.
 public final class Units {
   private static final Pattern KNOWN =
       Pattern.compile(
@@ -52,8 +53,9 @@ public final class Units {
   private static final Pattern AROUND_TIME_UNIT =
       Pattern.compile("(?i)^(?:in|elapsed|unix|epoch) |(?:,| since| from| after| elapsed)\\b.*");
 
-  /// Matches `s/256`, `1/256 s`, `0.1 s` and `10 ms`. In `4 ms`, the number is more likely the
-  /// sampling interval.
+  /// Matches a clock tick such as `s/256`, `1/256 s`, `0.1 s` or `10 ms`. A multiplier must be a
+  /// power of ten, because in a heading like `4 ms` the number is more likely the sampling
+  /// interval.
   private static final Pattern TICK =
       Pattern.compile(
           "[x×*]? ?(?<times>10{0,6}|0[.,]0{0,6}1)? ?(?:/ ?(?<before>[1-9]\\d{0,8})(?:th)?)? ?(?<unit>\\p{L}+)(?: ?/ ?(?<after>[1-9]\\d{0,8}))?");
@@ -94,7 +96,8 @@ public final class Units {
     return known(written).orElseGet(() -> Column.fold(written));
   }
 
-  /// The format of a time that is counted in a unit.
+  /// Returns the format of times that are counted in the given unit, such as `ms`, or empty if it
+  /// is not a unit of time.
   public static Optional<TimeFormat> ofTime(String written) {
     return known(AROUND_TIME_UNIT.matcher(written).replaceAll("")).map(OF_TIME::get);
   }

@@ -2,15 +2,16 @@ package dev.millrace.analysis.vitals;
 
 import java.io.IOException;
 
-/// Computes results from cleaned values. It depends on nothing but them and the template.
+/// One analysis of a table's cleaned values, such as vital sign statistics or heartbeat detection.
+/// Its results depend only on those values and on the template (the analysis settings).
 public interface Algorithm {
-  /// Adds the next values. They arrive ordered by person and time.
+  /// Adds the values of one person at one time. Calls are ordered by person and time.
   void add(Observation observation) throws IOException;
 
-  /// Completes the files and the findings.
+  /// Finishes the algorithm's output files, and adds its results to the report.
   void finish() throws IOException;
 
-  /// Adds rows that are each a moment of their own.
+  /// Adds a block of evenly spaced rows. The result is the same as calling `add` for each row.
   default void addAll(String person, EvenRows rows) throws IOException {
     for (int i = 0; i < rows.count(); i++) {
       add(rows.observation(person, i));

@@ -71,7 +71,8 @@ public final class ArterialWave {
     return wave + " wave " + part;
   }
 
-  /// Adds a sample, in the order of time. One that is not finite is missing.
+  /// Adds a sample. Samples must be in time order, and a value that is not finite counts as
+  /// missing.
   public void add(double seconds, double value) throws IOException {
     if (seconds >= fromSeconds + WINDOW_SECONDS) {
       endWindow();

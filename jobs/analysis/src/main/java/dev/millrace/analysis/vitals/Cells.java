@@ -15,13 +15,16 @@ import org.jspecify.annotations.Nullable;
 /// table may have billions. A cell with several numbers becomes several cells of the same field.
 /// Not thread-safe.
 public final class Cells {
+  /// The result of checking a cell. `VALUE`, `FLAGGED` (out of range, but kept), `INFERRED` and
+  /// `TEXT` cells are kept. The others are missing or dropped.
   public enum State {
     VALUE(0),
     FLAGGED(1),
     /// A number inferred from the cell's text, such as 70 for `<70`, or the value in °C for a stray
     /// value in °F.
     INFERRED(2),
-    /// The cell's number is what the text means for NEWS2, or NaN.
+    /// A text cell. Its number is the value that the text stands for in the NEWS2 early warning
+    /// score, or NaN.
     TEXT(3),
     MISSING(4),
     NO_SIGNAL(5),
@@ -41,9 +44,9 @@ public final class Cells {
     }
   }
 
-  /// One cell as a value.
+  /// One cell, unpacked into an object.
   ///
-  /// @param text empty for a number
+  /// @param text the cell's text, or empty for a plain number
   public record Cell(int field, State state, double number, String text) {
     public String written() {
       return text.isEmpty() || state == State.INFERRED ? CsvWriter.plain(number) : text;
@@ -99,7 +102,7 @@ public final class Cells {
     slots[2 * index] = ((long) field(index) << STATE_BITS) | state.code;
   }
 
-  /// The number as it was read, also if it is dropped.
+  /// Returns the number as it was read, even if the cell was dropped.
   public double number(int index) {
     return Double.longBitsToDouble(slots[2 * index + 1]);
   }
@@ -117,7 +120,7 @@ public final class Cells {
     return new Cell(field(index), state(index), number(index), text(index));
   }
 
-  /// The first cell of a field that is kept.
+  /// Returns the first cell of `field` that was not dropped.
   public Optional<Cell> find(int field) {
     for (int i = 0; i < size; i++) {
       if (field(i) == field && state(i).kept()) {
@@ -145,7 +148,8 @@ public final class Cells {
     }
   }
 
-  /// An upper estimate of its size on the heap, and of what [#write] writes.
+  /// Returns an upper estimate of this object's size on the heap, which also bounds the number of
+  /// bytes that [#write] writes.
   public int heapBytes() {
     int bytes = 48 + Long.BYTES * slots.length;
     for (int i = 0; i < texts.length; i++) {

@@ -11,7 +11,9 @@ import java.util.Optional;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
-/// Reads what was charted beside the signs of a person: alarms, notes and oxygen. Not thread-safe.
+/// Scans the columns that staff or monitors fill in alongside a person's vital signs. It looks for
+/// critical alarms such as "asystole" in alarm and note columns, and for the highest oxygen flow in
+/// oxygen supply columns. Not thread-safe.
 public final class ChartedTexts {
   private static final Pattern NOTES =
       Pattern.compile(
@@ -27,8 +29,9 @@ public final class ChartedTexts {
               + "|(?<!\\b(?:a|atrial)[-. ]{1,2})fib(?:rillat\\w*)?|defib(?:rillat(?:ed|ion))?"
               + "|(?:cardiac |respiratory )?arrest\\w*|code blue)\\b");
 
-  /// The words that a negation may span. Any other word ends it, so "no pulse asystole" does not
-  /// deny the asystole.
+  /// The words that may stand between a negation and an alarm word, as in "no episodes of
+  /// asystole". Any other word ends the negation, so "no pulse asystole" does not deny the
+  /// asystole.
   private static final String LISTED =
       "(?:any|further|more|new|episodes?|signs?|runs?|evidence|of|in|n?or|oder|n?s?vt|af|pauses|ectopy|"
           + CRITICAL.pattern()

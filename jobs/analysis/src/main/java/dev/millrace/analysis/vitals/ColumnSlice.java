@@ -1,6 +1,8 @@
 package dev.millrace.analysis.vitals;
 
-/// A range of one column of [EvenRows] as arrays, which are reused. Not thread-safe.
+/// A reusable buffer that holds a range of rows from one column of an [EvenRows] block, as plain
+/// arrays for bulk processing. Call `selectRows` once for the range, and then `load` for each
+/// column. Not thread-safe.
 final class ColumnSlice {
   /// The time of each value on the charts' axis.
   final double[] seconds = new double[EvenRows.MAX_ROWS];

@@ -9,12 +9,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 
-/// Finds the worst stretch in which some signs of one person together reach a trigger of NEWS2.
-/// Missing parameters can only add points, so two signs are enough. Not thread-safe.
+/// Finds the worst period in which one person's vital signs together reach a trigger: a NEWS2 early
+/// warning score of 5, 6 or 7 that lasts for a minimum time. A complete score needs seven
+/// parameters, but missing ones could only add points, so two signs can be enough. Not thread-safe.
 final class CombinedSigns {
   private static final long SECOND = 1_000_000;
 
-  /// How long a value keeps counting, which is the same as the length of a round.
+  /// How long a value keeps counting toward the score: 15 minutes, the same as a round of
+  /// observations in `News2Table`.
   private static final long FRESH_MICROS = 900 * SECOND;
 
   /// The highest value in the lookup tables, in tenths. No parameter has a band that begins above
@@ -129,7 +131,8 @@ final class CombinedSigns {
         : Math.max(0, Math.max(pointsOf(own, slice.min), pointsOf(own, slice.max)) - points[field]);
   }
 
-  /// Adds rows. If none can reach a trigger, only the last two matter.
+  /// Adds a range of rows. If none of them can reach a trigger, only the last two need to be
+  /// processed.
   ///
   /// @param rise the sum of [#highestRise] over their columns
   void addAll(EvenRows rows, int from, int to, int rise) {
@@ -142,8 +145,8 @@ final class CombinedSigns {
     }
   }
 
-  /// Whether the signs have been at a trigger for so long that a dropped 0 must not cancel any
-  /// points.
+  /// Whether the score has been at a trigger level for long enough that a dropped zero reading must
+  /// not cancel any points.
   boolean isInEpisode() {
     return heldMicros[0] >= EpisodeZeros.MIN_SEEN_MICROS;
   }
@@ -189,7 +192,7 @@ final class CombinedSigns {
     return lastMicros - valueMicros[field] <= FRESH_MICROS ? points[field] : 0;
   }
 
-  /// Returns the worst stretch since the last call.
+  /// Returns the worst period for the current person, and resets the state for the next.
   Optional<Report.Together> endPerson() {
     hold(stepMicros);
     Optional<Report.Together> found =

@@ -17,13 +17,14 @@ final class DataGaps {
   /// The gap allowed in daily life, where a watch is taken off to be charged.
   private static final long LONG_GAP_OF_DAILY_LIFE = 240 * MINUTE;
 
-  /// A vital sign with `MONITORED_STEPS` consecutive steps this short was monitored continuously,
-  /// not just measured in rounds.
+  /// A vital sign with `MONITORED_STEPS` consecutive intervals of at most this length was monitored
+  /// continuously, rather than measured by hand on ward rounds.
   private static final long MONITORED_STEP = 5 * MINUTE;
 
   private static final int MONITORED_STEPS = 5;
 
-  /// A monitored sign may slow down to hourly rounds, of which one may be late.
+  /// The longest acceptable interval between values of a sign that was monitored continuously. It
+  /// allows for a change to hourly measurements, one of which may be late.
   private static final long SLOWEST_STEP = 90 * MINUTE;
 
   private static final int MAX_WORDS = 5;
@@ -107,9 +108,10 @@ final class DataGaps {
     }
   }
 
-  /// Records a gap. Skipping one or two rounds is tolerated, but not if a value in the gap was
-  /// dropped.
+  /// Records a gap. Skipping one or two scheduled measurements is tolerated, unless a value in the
+  /// gap was dropped.
   ///
+  /// @param intervalMicros the usual interval between the sign's values
   /// @param dropped whether a value in the gap was dropped
   void gap(long from, long to, long intervalMicros, boolean dropped) {
     long least = intermittent && intervalMicros > 2 * MINUTE ? LONG_GAP_OF_CUFF : LONG_GAP;
@@ -118,9 +120,11 @@ final class DataGaps {
     }
   }
 
+  /// Returns what was found, or empty if there is nothing to report.
+  ///
   /// @param lastMicros the time of the person's last row
-  /// @param detailed whether to include full lists, which the report has space for only for its
-  ///   first signs
+  /// @param detailed whether to include full lists. To limit its size, a report has them only for
+  ///   its first vital signs
   Optional<Report.Lapses> finish(long lastMicros, boolean detailed) {
     boolean slowed = shortSteps == MONITORED_STEPS && step.length() > SLOWEST_STEP;
     Span longest = slowed && gap.length() == 0 ? step : gap;

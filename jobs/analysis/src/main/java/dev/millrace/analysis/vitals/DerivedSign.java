@@ -31,7 +31,8 @@ public final class DerivedSign {
     series.drawOn(chart);
   }
 
-  /// Adds a value, in the order of time. An impossible one is dropped.
+  /// Adds a value. Values must be in time order, and one outside the sign's possible range is
+  /// dropped.
   public void add(double seconds, double value) throws IOException {
     var cells = new Cells(1);
     cells.add(0, column.inRange(value) ? Cells.State.VALUE : Cells.State.IMPOSSIBLE, value, "");
@@ -40,7 +41,7 @@ public final class DerivedSign {
     series.add(0, lastMicros, cells, 0);
   }
 
-  /// Returns the figures of a recording that ends at `seconds`.
+  /// Returns the sign's statistics for a recording that ends at `seconds`.
   public Report.Sign finish(double seconds) throws IOException {
     return series.finish(0, Math.max(lastMicros, Math.round(seconds * 1e6)), true);
   }

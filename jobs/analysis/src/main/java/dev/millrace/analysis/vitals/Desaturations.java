@@ -22,21 +22,22 @@ final class Desaturations {
   /// Samples that were scaled from whole numbers may differ from them by up to this.
   private static final double TOLERANCE = 0.01;
 
-  /// The ring has a value for each second. Its length is a power of two.
+  /// The index mask for `ring`, a circular buffer of one value per second whose length is a power
+  /// of two.
   private static final int MASK = 127;
 
   private final double[] ring = new double[MASK + 1];
   private final DesaturationCounter byThree = new DesaturationCounter(3);
   private final DesaturationCounter byFour = new DesaturationCounter(4);
 
-  /// The last peaks in a row, the newest one first; 0 where there is none.
+  /// The three most recent consecutive peaks, newest first; 0 where there is none.
   private final double[] peaks = new double[3];
 
   private double lowestPeak;
   private long peakSecond;
   private boolean falling;
 
-  /// The highest level of a rise, or the lowest of a fall.
+  /// The highest level reached in the current rise, or the lowest in the current fall.
   private double turn;
 
   // These are the extremes of the last 10 seconds, and when each was last seen.
@@ -49,6 +50,7 @@ final class Desaturations {
   private double sum;
   private long unsampledMicros;
 
+  /// Counts the desaturations of one minimum depth.
   private final class DesaturationCounter {
     private final double depth;
     double baseline;
@@ -74,7 +76,7 @@ final class Desaturations {
     }
   }
 
-  /// Adds a value that holds for `lengthMicros`, which is at most some seconds.
+  /// Adds a value that lasts for `lengthMicros`, which must be no more than a few seconds.
   void add(double value, long lengthMicros) {
     for (unsampledMicros += lengthMicros; unsampledMicros > 0; unsampledMicros -= SECOND_MICROS) {
       addSecond(value);

@@ -5,9 +5,13 @@ import dev.millrace.client.operation.CohortOperations.Severity;
 import java.util.List;
 import java.util.Optional;
 
-/// Assesses the dropped zeros before, during and after the episodes beyond one limit, as if each
-/// episode had continued through them. A *run* is everything between two values that are within the
-/// limit. Not thread-safe. See `docs/design/analysis.md`.
+/// Checks whether zero readings, which are dropped as "no signal", may hide a more severe episode.
+/// An episode is a period in which a vital sign is beyond a limit. For example, if SpO2 is very low
+/// for 20 seconds and then reads 0 for five minutes, the episode is assessed as if it had continued
+/// through the zeros.
+///
+/// A *run* is everything between two values that are within the limit. Not thread-safe. See
+/// `docs/design/analysis.md`.
 final class EpisodeZeros {
   /// Abnormal values must last this long to be extended through zeros, because a slipping sensor
   /// writes false values for a moment.
@@ -16,7 +20,8 @@ final class EpisodeZeros {
   private final List<Threshold> thresholds;
   private final Timeline timeline;
 
-  /// Holds, for each threshold, the length of the zeros in all runs that passed it.
+  /// Holds, for each threshold, the total duration of the zeros in all runs whose values went
+  /// beyond that threshold.
   private final long[] addedMicros;
 
   private long allMicros;

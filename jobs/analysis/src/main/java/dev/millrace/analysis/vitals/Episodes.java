@@ -10,14 +10,16 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 
-/// Tracks the episodes in which one vital sign is beyond one of its limits. It writes each run of
-/// such values, sums their time and area, and keeps the worst runs. Not thread-safe.
+/// Tracks the episodes of one vital sign, which are runs of values beyond one of its limits. It
+/// writes each episode to the results, sums their time and area, and keeps the worst ones. An
+/// episode's severity comes from its `Threshold`s, each of which combines a level with a minimum
+/// duration. Not thread-safe.
 final class Episodes {
   private static final double MINUTE_MICROS = 60e6;
   private static final int MAX_KEPT = 20;
 
-  /// Brief runs are no longer mild once their total reaches this multiple of a threshold's
-  /// duration.
+  /// Brief episodes are no longer mild once their total time beyond a threshold reaches this
+  /// multiple of that threshold's duration.
   private static final int REPEATS = 5;
 
   private final SignTables tables;
@@ -92,7 +94,7 @@ final class Episodes {
   }
 
   /// Tracks the runs below a threshold that is still within the lower limit. For example, an SpO2
-  /// of 91 already scores three NEWS2 points.
+  /// of 91 already scores three points on the NEWS2 early warning score.
   static Episodes nearlyBelow(SignTables tables, String person, Column column) {
     Optional<Double> level =
         Threshold.of(column, -1, tables).stream()
@@ -122,7 +124,8 @@ final class Episodes {
     return side * (value - limit) > 0;
   }
 
-  /// Returns the first row that is on the other side of the limit, or `from` if `held` already is.
+  /// Returns the first row in `from..to` that is on the other side of the limit from the values so
+  /// far. Returns `from` if the pending value `held` has already crossed it.
   int endOfSide(double held, EvenRows rows, int index, int from, int to) {
     if (isBeyond(held) != beyond) {
       return from;
@@ -143,7 +146,7 @@ final class Episodes {
     return row;
   }
 
-  /// Adds all values but the last, whose length is not known yet.
+  /// Adds all values of the slice except the last, whose duration is not known yet.
   void addAll(ColumnSlice slice) throws IOException {
     if (beyond || isBeyond(slice.min) || isBeyond(slice.max)) {
       for (int i = 0; i + 1 < slice.count; i++) {
@@ -152,13 +155,15 @@ final class Episodes {
     }
   }
 
-  /// Adds dropped zeros, which do not affect any statistic.
+  /// Records a period of zero readings that were dropped as "no signal". They affect no statistic,
+  /// and are used only by `finishZeros`.
   void addZeros(long fromMicros, long lengthMicros) {
     zeros.add(fromMicros, lengthMicros);
     beyond = true;
   }
 
-  /// Returns the zeros that may hide a worse episode than was seen, after the series has ended.
+  /// Returns the worst period of zero readings that may hide a more severe episode than was
+  /// observed. Call this after the series has ended.
   Optional<Report.Zeros> finishZeros(long observedMicros) {
     zeros.endRun(seenMicros, beyondMicros);
     double micros = (double) (allMicros + zeros.micros());

@@ -3,9 +3,9 @@ package dev.millrace.analysis.vitals;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/// A compact block of consecutive rows of one person that are evenly spaced in time and have
-/// ordinary values in the same fields. Most monitor rows are like this, so they need no objects of
-/// their own. Immutable. See decision 228.
+/// A compact block of consecutive rows of one person that are evenly spaced in time and have valid,
+/// in-range numbers in the same fields. Most rows from patient monitors are like this, and the
+/// block avoids an object for each. Immutable. See decision 228.
 public final class EvenRows {
   public static final int MAX_ROWS = 1024;
 
@@ -34,7 +34,7 @@ public final class EvenRows {
     this.stepMicros = stepMicros;
   }
 
-  /// Returns the same rows, beginning one step after a time.
+  /// Returns the same rows, shifted in time so that the first is one step after `micros`.
   public EvenRows after(long micros) {
     return new EvenRows(fields, scaled, offset, micros + stepMicros, stepMicros);
   }
@@ -66,7 +66,7 @@ public final class EvenRows {
     return firstMicros + row * stepMicros;
   }
 
-  /// Returns the number of rows before a time.
+  /// Returns the number of rows that are earlier than `micros`.
   int countBefore(long micros) {
     return Math.clamp(Math.ceilDiv(micros - firstMicros, stepMicros), 0, count());
   }
@@ -91,7 +91,8 @@ public final class EvenRows {
     return new Observation(person, micros(row), cells(row));
   }
 
-  /// An upper estimate of its size on the heap, and of what [#write] writes.
+  /// Returns an upper estimate of this object's size on the heap, which also bounds the number of
+  /// bytes that [#write] writes.
   public int heapBytes() {
     return 80 + Integer.BYTES * (fields.length + scaled.length);
   }

@@ -21,7 +21,8 @@ final class Extremes {
     clearFrom(0);
   }
 
-  /// Adds a value. One that goes back in time counts for the current step.
+  /// Adds a value. If its time is earlier than the current step, it still counts toward the current
+  /// step.
   void add(long micros, double value) {
     if (micros >= endMicros) {
       advanceTo(micros);

@@ -4,16 +4,18 @@ import dev.millrace.analysis.report.Report;
 import java.util.Arrays;
 import java.util.Optional;
 
-/// Finds the longest time in which no sign of one person changes, as when a device repeats its last
-/// values. Gaps don't count towards that time. Not thread-safe.
+/// Finds the longest period in which none of a person's vital signs changes, as happens when a
+/// faulty device repeats its last values. The period must last at least two hours, not counting
+/// gaps. Not thread-safe.
 final class FrozenValues {
   private static final long MIN_MICROS = 2 * 3_600_000_000L;
 
-  /// The minimum number of repeated values, because a few rounds may agree by chance.
+  /// The minimum number of repeated values, because a few successive manual measurements may agree
+  /// by chance.
   private static final int MIN_REPEATS = 20;
 
-  /// Signs that change at least once, but fewer than this many times, are considered steady instead
-  /// of frozen.
+  /// If the values change only 1 to 9 times in the whole recording, they are considered naturally
+  /// steady and are not reported as frozen.
   private static final int MIN_CHANGES = 10;
 
   /// A step is a gap if it is longer than both this and three times the previous step.
@@ -67,10 +69,10 @@ final class FrozenValues {
     stepMicros[field] = step;
   }
 
-  /// Adds rows. Those between the first and the last change can't be frozen for long, and are
-  /// skipped.
+  /// Adds a range of rows. If the range is too short to contain a frozen period, the rows between
+  /// its first and last change are skipped.
   ///
-  /// @param watched the fields that count
+  /// @param watched for each field, whether it is checked for frozen values
   void addAll(EvenRows rows, int from, int to, boolean[] watched) {
     int lastChange = to - 1;
     while (lastChange > from && !changesAt(rows, lastChange, watched)) {
@@ -99,6 +101,8 @@ final class FrozenValues {
     return false;
   }
 
+  /// Returns the longest frozen period, if there is one to report.
+  ///
   /// @param lastMicros the time of the person's last row
   Optional<Report.Stretch> finish(Timeline timeline, long lastMicros) {
     return longestMicros >= MIN_MICROS && (changes == 0 || changes >= MIN_CHANGES)

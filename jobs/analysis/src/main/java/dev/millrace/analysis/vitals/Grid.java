@@ -10,7 +10,8 @@ import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/// Writes `grid.csv`: the means of all signs side by side, for each step of time that has a value.
+/// Writes `grid.csv`, which resamples the vital signs to a regular time step (one minute by
+/// default). Each row has the mean of every sign in one step, and steps without values are omitted.
 /// Not thread-safe.
 final class Grid {
   private static final int USUAL_SECONDS = 60;
@@ -25,7 +26,7 @@ final class Grid {
   private long fromMicros;
   private boolean filled;
 
-  /// @param signs the positions in `columns` of those that are written
+  /// @param signs the indexes in `columns` of the vital signs to write
   Grid(List<Column> columns, int[] signs, Template template, Timeline timeline, Output output)
       throws IOException {
     this.signs = signs;
@@ -41,7 +42,7 @@ final class Grid {
             "grid.csv", Stream.concat(Stream.of("person", "time"), names).toArray(String[]::new));
   }
 
-  /// Adds a value. Those of another person may follow only after [#flush].
+  /// Adds a value. Call [#flush] before adding values of a different person.
   void add(Observation observation, int field, double value) throws IOException {
     if (!filled
         || observation.micros() < fromMicros

@@ -5,9 +5,11 @@ import java.util.EnumMap;
 import java.util.Map;
 import java.util.OptionalInt;
 
-/// The National Early Warning Score 2 (Royal College of Physicians, 2017, chart 1).
+/// Computes the National Early Warning Score 2 (Royal College of Physicians, 2017, chart 1), which
+/// rates how ill a patient is by giving each of seven parameters 0 to 3 points.
 ///
-/// The chart has whole numbers, and tenths of a degree. A value between them is rounded first.
+/// The chart lists whole numbers, and temperatures in tenths of a degree. Values are rounded to
+/// that precision first.
 public final class News2 {
   private News2() {}
 
@@ -35,7 +37,8 @@ public final class News2 {
     return points;
   }
 
-  /// The points of one value of a column, on the first scale of SpO2. 0 for any other sign.
+  /// Returns the points for one value of a column, using SpO2 scale 1. Returns 0 if the column is
+  /// not a NEWS2 parameter.
   public static int points(Column column, double value) {
     return column
         .news2()
@@ -68,6 +71,7 @@ public final class News2 {
 
   /// Returns the points for a value.
   ///
+  /// @param lowest the points for a value below the first band
   /// @param bands pairs of each band's first value and its points, in ascending order
   private static int band(long value, int lowest, int... bands) {
     int points = lowest;
@@ -77,14 +81,15 @@ public final class News2 {
     return points;
   }
 
-  /// The sum. Absent unless all seven parameters have points.
+  /// Returns the total score, or empty unless all seven parameters have points.
   public static OptionalInt score(Map<Column.Parameter, Integer> points) {
     return points.size() == Column.Parameter.values().length
         ? OptionalInt.of(points.values().stream().mapToInt(Integer::intValue).sum())
         : OptionalInt.empty();
   }
 
-  /// The clinical risk by chart 2, or `incomplete`.
+  /// Returns the clinical risk level from chart 2 of the same standard, or `incomplete` if a
+  /// parameter is missing.
   public static String risk(Map<Column.Parameter, Integer> points) {
     OptionalInt score = score(points);
     if (score.isEmpty()) {

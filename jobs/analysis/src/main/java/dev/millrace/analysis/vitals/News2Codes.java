@@ -6,12 +6,13 @@ import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Interprets the text that ward charts use for oxygen and consciousness.
+/// Interprets the text that ward charts use for the two non-numeric parameters of the NEWS2 early
+/// warning score: supplemental oxygen and consciousness.
 public final class News2Codes {
   private static final Pattern AIR =
       Pattern.compile("(?:on )?(?:room )?air|r/?a|a|no|none|nil|false|nein|(?:raum)?luft");
 
-  /// The codes of the NEWS2 chart, and usual words.
+  /// Matches oxygen delivery devices, by their codes on the NEWS2 chart or by their common names.
   private static final String DEVICE =
       "n|nc|np|sm|fm|v|vm|niv|rm|nrb|nrm|tm|cp|h|hfn[co]?|oth|[cb]i?pap|oxygen|o2|nasal|cannulae?|prongs|mask|venturi|simple|face|reservoir|non-?rebreather?|high ?flow";
 
@@ -61,8 +62,10 @@ public final class News2Codes {
     return found.find() ? Double.parseDouble(found.group(1).replace(',', '.')) : Double.NaN;
   }
 
-  /// The unit of the first amount in a text. A small amount for a nasal cannula is in litres, and a
-  /// number beside any other device may be a flow whatever the column's unit is.
+  /// Returns the unit of the first amount of oxygen in a text. An explicit `l` or `%` decides it,
+  /// and an amount of at most 1 for a nasal cannula is in litres. Otherwise the column's unit
+  /// applies, except that a number above 1 next to other text could be a flow, so its unit is
+  /// unknown unless the column holds flows.
   static OxygenUnit unitOf(String text, OxygenUnit ofColumn) {
     Matcher found = AMOUNT.matcher(text.toLowerCase(Locale.ROOT));
     if (!found.find()) {

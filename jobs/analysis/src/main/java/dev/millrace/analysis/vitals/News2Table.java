@@ -24,8 +24,8 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// Calculates the NEWS2 score for each round of observations, and writes `news2.csv`. Not
-/// thread-safe.
+/// Calculates the NEWS2 early warning score for each round of observations, and writes `news2.csv`.
+/// Not thread-safe.
 ///
 /// A round collects values for up to 15 minutes, or until a parameter repeats. Missing parameters
 /// are filled in from the preceding 15 minutes, because a monitor keeps running while a nurse
@@ -43,9 +43,11 @@ final class News2Table {
   private final boolean[] fahrenheit;
   private final List<OxygenUnit> oxygenUnits;
 
-  /// Whether scores are calculated. If not, only consciousness is followed.
+  /// Whether scores are calculated. If not, only the level of consciousness is checked.
   private final boolean scores;
 
+  /// Whether the table has too few NEWS2 parameters for anything to be reported, so that rows only
+  /// need to be counted.
   private final boolean idle;
   private final int scale;
   private final Timeline timeline;
@@ -232,7 +234,7 @@ final class News2Table {
     csv.number(atLeast).endRow();
   }
 
-  /// The scores since the last call.
+  /// Returns the scores of the current person, and resets the state for the next.
   Report.Scores endPerson() throws IOException {
     endRound();
     if (complete == 0 && ofPerson.size() == PARAMETERS.length) {

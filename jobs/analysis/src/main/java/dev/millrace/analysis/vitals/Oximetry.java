@@ -5,7 +5,8 @@ import java.util.Arrays;
 import java.util.Optional;
 import java.util.stream.IntStream;
 
-/// The histogram and the desaturations of an SpO2. Not thread-safe.
+/// Computes oximetry statistics for one SpO2 series: the time spent at each saturation, and the
+/// number of desaturations per hour. Not thread-safe.
 final class Oximetry {
   private static final int T90_PERCENT = 90;
   private static final double HOUR_MICROS = 3600e6;
@@ -16,7 +17,7 @@ final class Oximetry {
   /// The total time in which values are frequent enough to show a desaturation.
   private long denseMicros;
 
-  /// Adds a value that holds for `lengthMicros`.
+  /// Adds a value that remains current for `lengthMicros`.
   void add(double value, long lengthMicros) {
     microsAt[Math.clamp((long) value, 0, 100)] += lengthMicros;
     if (lengthMicros > 2 * Desaturations.MIN_MICROS) {

@@ -28,7 +28,9 @@ final class OxygenSupply {
   private boolean hasQuarter;
   private boolean hasFraction;
 
-  /// @param quote creates a quotation of the cell, given the flow in litres per minute
+  /// Adds one reading of the oxygen supply.
+  ///
+  /// @param quote creates the report's reference to the cell, given the flow in litres per minute
   void add(double written, OxygenUnit unit, DoubleFunction<Report.Quote> quote) {
     double amount = unit.convert(written);
     boolean bare = unit == OxygenUnit.UNKNOWN;

@@ -2,9 +2,9 @@ package dev.millrace.analysis.vitals;
 
 import java.util.stream.LongStream;
 
-/// Recognizes a diary in which each spot check is repeated, such as two cuff readings every morning
-/// and evening. Its usual interval is the time between sittings, not between readings. Not
-/// thread-safe.
+/// Recognizes a diary of manual measurements that are taken in groups (*sittings*), such as two
+/// cuff readings every morning and evening. The usual interval of such a series is the time between
+/// sittings, not between readings. Not thread-safe.
 final class RepeatedSpotChecks {
   private static final long MAX_REPEAT_MICROS = 20 * 60_000_000L;
 
@@ -18,7 +18,10 @@ final class RepeatedSpotChecks {
   private boolean diary;
   private int repeats;
 
-  /// Decides whether the series is a diary, based on the first intervals between its readings.
+  /// Decides whether the series is a diary, based on the first intervals between its readings. A
+  /// diary has at least two long intervals, which separate the sittings and outnumber those of
+  /// medium length. It also has a plausible number of brief intervals for repeats, most of which
+  /// are too long to come from a monitor.
   void detect(long[] stepMicros) {
     long brief = LongStream.of(stepMicros).filter(step -> step <= MAX_REPEAT_MICROS).count();
     long apart =
@@ -32,17 +35,17 @@ final class RepeatedSpotChecks {
             && 2 * apart > stepMicros.length - brief;
   }
 
-  /// Notes the next step.
+  /// Records the interval before the next reading.
   void add(long stepMicros) {
     repeats = diary && stepMicros <= MAX_REPEAT_MICROS ? Math.min(repeats, MAX_REPEATS) + 1 : 0;
   }
 
-  /// Whether the current readings are spot checks.
+  /// Whether the current readings belong to a diary, as opposed to continuous monitoring.
   boolean active() {
     return diary && repeats <= MAX_REPEATS;
   }
 
-  /// Whether a step lies within one sitting.
+  /// Whether an interval is short enough to lie within one sitting.
   boolean isRepeat(long stepMicros) {
     return active() && stepMicros <= MAX_REPEAT_MICROS;
   }

@@ -16,7 +16,8 @@ final class RestingRate {
   private static final long HOUR_MICROS = 3_600_000_000L;
   private static final long WINDOW_MICROS = HOUR_MICROS / 2;
 
-  /// The person may have rested during a longer gap.
+  /// A gap in the data that is longer than this ends the elevated period, because the person may
+  /// have rested during it.
   private static final long MAX_GAP_MICROS = 4 * HOUR_MICROS;
 
   private final double level;
@@ -27,7 +28,7 @@ final class RestingRate {
   private Optional<Report.Episode> longest = Optional.empty();
   private long endMicros = Long.MAX_VALUE;
 
-  /// Consecutive values, with their integral above the level.
+  /// Accumulates consecutive values, and the area between them and the resting level.
   private static final class Span {
     long fromMicros;
     long observedMicros;
@@ -52,8 +53,10 @@ final class RestingRate {
     this.timeline = timeline;
   }
 
-  /// Returns the checks that a sign needs. A template with a higher limit than `daily-life`, such
-  /// as one for children, raises the levels in proportion.
+  /// Returns the checks for a column. Only heart rate and respiratory rate are checked, and only in
+  /// recordings of daily life. For example, a heart rate must not stay above 100 for 8 hours, or
+  /// above 120 for 4 hours. A template with a higher limit than `daily-life`, such as one for
+  /// children, raises these levels in proportion.
   static List<RestingRate> of(Column column, SignTables tables) {
     boolean pulse = column.news2().equals(Optional.of(Column.Parameter.PULSE));
     if (tables.setting() != Template.Setting.DAILY_LIFE
@@ -67,7 +70,8 @@ final class RestingRate {
         new RestingRate(scale * (pulse ? 120 : 30), 4, tables.timeline()));
   }
 
-  /// Adds a value that holds for `lengthMicros`. A spot check counts only for a part of that time.
+  /// Adds a value that remains current for `lengthMicros`. An occasional measurement counts for at
+  /// most `SignLimitTracker.SPOT_MICROS`.
   void add(long micros, double value, long lengthMicros) {
     if (micros - MAX_GAP_MICROS > endMicros) {
       endWindow();

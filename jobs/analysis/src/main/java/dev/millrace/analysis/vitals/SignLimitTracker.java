@@ -10,9 +10,12 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Tracks the episodes, extremes and observed time of one vital sign. Each value is assumed to last
-/// until the next one or, before a gap, for one usual interval. Values with the same time share
-/// that duration. Not thread-safe.
+/// Measures how long and how far one vital sign was beyond its limits (its "burden"), along with
+/// its extremes and observed time. An episode is a run of values beyond a limit. Not thread-safe.
+///
+/// Each value is assumed to last until the next one or, before a gap, for one usual interval. A
+/// value is therefore held until its duration is known. Values with the same time share that
+/// duration.
 final class SignLimitTracker {
   /// A value that is further than this from the next one is a spot check, which says nothing about
   /// the time between them.
@@ -60,7 +63,8 @@ final class SignLimitTracker {
     noteExtremes(micros, value);
   }
 
-  /// Returns the end of the rows from `from` on in which no listed episode begins or ends.
+  /// Returns the exclusive end of the range of rows, starting at `from`, in which neither limit is
+  /// crossed in either direction. That range can be added in bulk with `addAll`.
   int endOfSteady(EvenRows rows, int index, int from, int to) {
     return heldCount != 1 || rows.stepMicros() > SPOT_MICROS
         ? from
@@ -68,7 +72,7 @@ final class SignLimitTracker {
             held[0], rows, index, from, below.endOfSide(held[0], rows, index, from, to));
   }
 
-  /// Adds values that [#endOfSteady] has allowed.
+  /// Adds a range of values in bulk. The range must have been chosen with [#endOfSteady].
   void addAll(ColumnSlice slice) throws IOException {
     add(slice.micros(0), slice.values[0], false);
     below.addAll(slice);
@@ -118,14 +122,16 @@ final class SignLimitTracker {
     }
   }
 
-  /// Adds the dropped zeros of the gap that has just begun.
+  /// Records that the gap that has just begun consists of zero readings, which were dropped as "no
+  /// signal".
   void addZeros(long fromMicros, long lengthMicros) {
     below.addZeros(fromMicros, lengthMicros);
     nearlyBelow.addZeros(fromMicros, lengthMicros);
     above.addZeros(fromMicros, lengthMicros);
   }
 
-  /// Returns the zeros that may hide a worse episode than was seen, after the series has ended.
+  /// Returns the worst period of dropped zero readings that may hide a more severe episode than was
+  /// observed. Call this after the series has ended.
   Optional<Report.Zeros> finishZeros() {
     return Stream.of(below, nearlyBelow, above)
         .flatMap(side -> side.finishZeros(observedMicros).stream())
@@ -157,8 +163,8 @@ final class SignLimitTracker {
 
   /// Returns the statistics of the vital sign. Call this after its series has ended.
   ///
-  /// @param detailed whether to include full lists, which the report has space for only for its
-  ///   first signs
+  /// @param detailed whether to include full lists. To limit its size, a report has them only for
+  ///   its first vital signs
   Report.Sign sign(
       Report.Channel values,
       long gaps,

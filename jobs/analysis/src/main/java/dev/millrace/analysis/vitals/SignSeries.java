@@ -13,15 +13,16 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
-/// Analyses the time series of one vital sign of one person: its gaps, windows, episodes, trend and
-/// chart. Not thread-safe.
+/// Analyses the time series of one vital sign of one person: its gaps, per-window statistics,
+/// episodes (periods outside the normal range), trend and chart. Not thread-safe.
 ///
 /// The first 256 cells determine whether the sign is sparse, meaning that it is measured less often
 /// than the table has rows. An empty cell counts as a missing value only if the sign is not sparse
 /// and the surrounding cells are more than one and a half intervals apart.
 ///
-/// The usual interval is the median of the last five. A longer step is also compared with the five
-/// after it, because it may be the start of a slower measurement schedule.
+/// The usual interval between measurements is the median of the last five intervals. A cell that
+/// arrives later than that is buffered until the next five are known, because it may be the start
+/// of a slower measurement schedule.
 final class SignSeries {
   private static final int NEARBY_STEPS = 5;
 
@@ -114,8 +115,9 @@ final class SignSeries {
 
   /// Adds a cell.
   ///
-  /// @param moment the one-based number of this time among the person's times, which reveals the
-  ///   times that had no cell. Always 0 in a table that has no empty cells
+  /// @param moment the position of this time among all of the person's times, counting from 1. A
+  ///   jump in it shows how many rows had no cell for this sign. Always 0 in a table that has no
+  ///   empty cells
   void add(long moment, long micros, Cells cells, int index) throws IOException {
     double value = cells.value(index);
     Cells.State state = cells.state(index);
@@ -152,8 +154,8 @@ final class SignSeries {
     }
   }
 
-  /// Returns the end of the rows from `from` on that continue this series at its usual interval,
-  /// and end neither a window nor an episode.
+  /// Returns the end index of the rows, starting at `from`, that can be added in bulk: they
+  /// continue this series at its usual interval, and end neither a window nor an episode.
   int endOfSteady(long moment, EvenRows rows, int index, int from, int to) {
     boolean steady =
         measured
@@ -171,7 +173,7 @@ final class SignSeries {
         : from;
   }
 
-  /// Adds and counts values that [#endOfSteady] has allowed.
+  /// Adds a range of values in bulk. The range must have been approved by [#endOfSteady].
   void addAll(ColumnSlice slice) throws IOException {
     // Further equal steps change nothing.
     for (int i = 0; i < Math.min(slice.count, NEARBY_STEPS); i++) {
@@ -230,7 +232,8 @@ final class SignSeries {
     ahead.subList(0, next).clear();
   }
 
-  /// The median of up to `most` steps after a waiting cell. 0 without any.
+  /// Returns the median of up to `most` intervals after the buffered cell at `from`, or 0 if there
+  /// are none.
   private long medianStep(int from, int most) {
     long[] sorted =
         stepsAhead(from, most).filter(step -> !spotChecks.isRepeat(step)).sorted().toArray();
@@ -324,7 +327,8 @@ final class SignSeries {
     }
   }
 
-  /// A gap lasts from the time when a value was due until the next value.
+  /// Handles a possible gap that ends at `toMicros`, and records it if it is long enough. A gap
+  /// lasts from the time when a value was due until the next value.
   private void endGap(long toMicros) throws IOException {
     boolean absent = absentMicros != NONE;
     long due = lastValueMicros == NONE ? toMicros : lastValueMicros + intervalMicros;
@@ -397,7 +401,8 @@ final class SignSeries {
     return limitTracker.finishZeros();
   }
 
-  /// The usual interval, after [#finish]. 0 without two times.
+  /// Returns the usual interval between measurements, or 0 if there are fewer than two. Call this
+  /// after [#finish].
   long intervalMicros() {
     return intervalMicros;
   }

@@ -8,10 +8,11 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.util.Optional;
 
-/// The files and settings that all signs of a recording share.
+/// The result tables and analysis settings that are shared by all vital signs of a recording.
 ///
-/// @param gapSeconds absent to derive it from each sign's usual interval
-/// @param news2 whether the score and its thresholds for adults apply
+/// @param gapSeconds the interval above which missing data counts as a gap, or empty to derive it
+///   from each sign's usual interval
+/// @param news2 whether the NEWS2 early warning score and its thresholds for adults apply
 record SignTables(
     String file,
     Timeline timeline,
@@ -89,7 +90,7 @@ record SignTables(
         episodes);
   }
 
-  /// Begins a row with the cells that all three files have.
+  /// Begins a row with the person, channel and start time, which all three tables have.
   CsvWriter row(CsvWriter table, String person, Column column, long fromMicros) {
     return table.text(person).text(column.name()).text(timeline.text().apply(fromMicros));
   }

@@ -11,7 +11,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
 
-/// A level that gives an episode a severity when a sign stays beyond it for some time.
+/// A rule that assigns a severity to an abnormal vital sign that stays beyond `level` for at least
+/// `seconds`. For example, an SpO2 below 80% for 60 seconds is severe.
 ///
 /// The levels are the bands of NEWS2 (Royal College of Physicians, 2017) and the events of the WARD
 /// project (trial NCT04305262). `docs/analysis-cohort.md` names the source of each level and time.
@@ -65,7 +66,7 @@ record Threshold(double level, double seconds, Severity severity) {
         .anyMatch(usual -> side * (limit - inUnit(column, usual)) > 1e-3);
   }
 
-  /// Whether a value would be a finding if it held for some seconds.
+  /// Whether a value would reach a threshold if it lasted for `seconds`.
   static boolean isReached(Column column, SignTables tables, double value, double seconds) {
     return column.isBeyondLimits(value)
         && IntStream.of(-1, 1)

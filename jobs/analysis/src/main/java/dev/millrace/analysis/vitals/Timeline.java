@@ -3,10 +3,11 @@ package dev.millrace.analysis.vitals;
 import dev.millrace.analysis.report.Report;
 import java.util.function.LongFunction;
 
-/// How the times of one recording, in microseconds, appear in results.
+/// Converts the internal times of one recording, which are in microseconds, to the forms used in
+/// results.
 ///
-/// @param originMicros second 0 of the charts
-/// @param text writes a time for a CSV file
+/// @param originMicros the time that appears as second 0 in charts
+/// @param text formats a time for a CSV file
 public record Timeline(long originMicros, LongFunction<String> text) {
   /// Writes a time that is given in seconds after the origin.
   public String at(double seconds) {

@@ -2,7 +2,7 @@ package dev.millrace.analysis.vitals;
 
 import java.util.Optional;
 
-/// The least-squares line through a series, updated point by point as Welford (1962) does it.
+/// Computes the least-squares slope of a series incrementally, using Welford's (1962) method.
 final class Trend {
   private long count;
   private double meanTime;
@@ -19,7 +19,7 @@ final class Trend {
     products += distance * (value - meanValue);
   }
 
-  /// The change per hour, if there are two different times.
+  /// Returns the change per hour, or empty if there are fewer than two distinct times.
   Optional<Double> perHour() {
     return squares > 0 ? Optional.of(products / squares * 3600) : Optional.empty();
   }

@@ -19,14 +19,18 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// The algorithm for vital signs. It holds the state of one person at a time. Not thread-safe.
+/// Analyses the vital signs in a table, such as heart rate and SpO2, and adds each person's
+/// statistics to the report. Each sign is handled by a [SignSeries]. Not thread-safe.
+///
+/// The input is a sequence of *moments*, each of which holds one person's values at one time.
+/// Moments must be grouped by person, because only one person's state is kept at a time.
 public final class VitalSigns implements Algorithm {
   private static final int MAX_SERIES = 30_000;
   private static final int MAX_CHARTS = 256;
 
   /// The columns of a table.
   ///
-  /// @param signs the positions of those that get figures
+  /// @param signs the indexes of the columns to analyse as vital signs
   /// @param wide whether each row has a cell for each sign
   public record Columns(List<Column> all, List<Integer> signs, boolean wide) {}
 
@@ -48,7 +52,7 @@ public final class VitalSigns implements Algorithm {
   private final ChartedTexts texts;
   private final @Nullable News2Table news2;
 
-  /// The series of each field, or null while the person has no cell of it.
+  /// The series of each field, or null if the current person has had no cell for that field yet.
   private final @Nullable SignSeries[] series;
 
   private final Map<Integer, String> chartFiles = new HashMap<>();
@@ -224,7 +228,7 @@ public final class VitalSigns implements Algorithm {
     return new ChartWriter(output, chartFiles.computeIfAbsent(field, _ -> findings.chartFile()));
   }
 
-  /// Ends the current person.
+  /// Finishes the current person, and adds their statistics to the report.
   @Override
   public void finish() throws IOException {
     String name = person;

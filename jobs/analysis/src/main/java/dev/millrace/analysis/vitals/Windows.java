@@ -7,7 +7,8 @@ import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
 
-/// Writes the statistics of one sign for each window that has a value. Not thread-safe.
+/// Writes one vital sign's rows of `windows.csv`: the count, range, mean and percentiles for each
+/// time window that has a value. Not thread-safe.
 final class Windows {
   private static final int MAX_VALUES = 1 << 19;
   private static final List<Double> SHARES = List.of(0.05, 0.25, 0.5, 0.75, 0.95);

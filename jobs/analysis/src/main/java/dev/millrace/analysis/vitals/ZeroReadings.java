@@ -20,13 +20,13 @@ final class ZeroReadings {
   private static final long MINUTE = 60 * SECOND;
   private static final long NONE = Long.MIN_VALUE;
 
-  /// How long zeros may be attributed to a loose sensor: `LOOSE` in general, and `LOOSE_PROBE` for
-  /// an oximeter's probe.
+  /// The longest period of zeros that may be attributed to a loose sensor: `LOOSE` in general, and
+  /// `LOOSE_PROBE` for an oximeter's probe.
   private static final long LOOSE = 210 * SECOND;
 
   private static final long LOOSE_PROBE = 330 * SECOND;
 
-  /// The usual value of a sign follows its values with this time constant.
+  /// The time constant of the exponential moving average that gives each vital sign's usual value.
   private static final double USUAL_MICROS = 10.0 * MINUTE;
 
   private final SignTables tables;
@@ -48,7 +48,7 @@ final class ZeroReadings {
     boolean continuous;
     Optional<Report.Zeros> worst = Optional.empty();
 
-    // These describe the latest stretch of zeros, which may have brief breaks.
+    // The following fields describe the latest period of zeros, which may have brief interruptions.
     long fromMicros;
     long resumeByMicros = NONE;
     boolean followsValues;
@@ -140,7 +140,7 @@ final class ZeroReadings {
     }
   }
 
-  /// Adds a value, or a 0 that was dropped.
+  /// Adds a sensor's value. This includes a 0 that was dropped from the data as a "no signal" code.
   void add(int field, long micros, double value) {
     Sensor sensor = byField[field];
     if (sensor == null) {
@@ -199,7 +199,8 @@ final class ZeroReadings {
     nowMicros = slice.lastMicros();
   }
 
-  /// Compares the signs, after all values of a moment were added.
+  /// Compares each sensor that reads 0 with the other sensors. Call this after all values with the
+  /// same time have been added.
   void endMoment() {
     for (int i = 0; atZero > 0 && i < sensors.size(); i++) {
       Sensor own = sensors.get(i);
@@ -336,7 +337,7 @@ final class ZeroReadings {
     return last && !hasPulse && tables.setting() == Template.Setting.WARD ? MINUTE : LOOSE;
   }
 
-  /// Returns the worst zeros of each sensor.
+  /// Returns the most serious period of zeros for each sensor.
   List<Report.Zeros> finish() {
     sensors.stream().filter(Sensor::isZero).forEach(sensor -> end(sensor, true));
     return sensors.stream()

@@ -6,7 +6,8 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Computes the entry names of a job's inputs in an archive. Pure.
+/// Computes the names that a job's inputs get when the job packs them into an archive. The names
+/// come from the inputs' labels, which are their paths as the user gave them. Pure.
 ///
 /// A stored input is named relative to the common parent of all requested files and folders, so
 /// `mr://lab/2026/ecg/` becomes `ecg/…`. Any other input keeps its label, as a relative path. The

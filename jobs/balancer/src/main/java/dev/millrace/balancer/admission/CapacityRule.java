@@ -8,7 +8,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/// Rejects a command that would wait forever for memory or cores. Pure.
+/// Rejects a job whose command needs more memory or cores than any worker has, since it would wait
+/// forever. External ("foreign") workers, which connect through a gateway, are not counted. Pure.
 final class CapacityRule {
   private CapacityRule() {}
 

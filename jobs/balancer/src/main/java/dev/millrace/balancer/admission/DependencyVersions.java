@@ -17,11 +17,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// Pins a job's environment and `--with` files to exact versions, before the job's identity is
-/// computed.
+/// Pins a job's environment archive and `--with` files (extra stored files that are mounted for the
+/// command) to exact versions. This happens before computing the digest that identifies the job's
+/// result for reuse.
 final class DependencyVersions {
   private DependencyVersions() {}
 
+  /// Returns the program with all of these files pinned.
+  ///
   /// @throws MillraceException NO_SUCH_BUCKET, NO_SUCH_KEY; INVALID_ARGUMENT for too many files
   static Program fix(Program named, Catalog catalog, InputVersionCache found) {
     ProgramSettings settings = named.settings();

@@ -33,8 +33,10 @@ import java.util.stream.Gatherers;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/// The inputs of a request with `--each`: their companions, and the names of their outputs. See
-/// decision 115.
+/// Resolves the inputs of a request with `--each`, which runs the program separately on each input
+/// file. It groups each main input with its companions (related files selected by `--companion`,
+/// such as an index), and determines the path of each group's output. Inputs are identified by
+/// their labels, which here are relative paths. See decision 115.
 final class EachInputs {
   private final Catalog catalog;
   private final ValidatedRequest validated;
@@ -48,7 +50,8 @@ final class EachInputs {
 
   private final Set<String> localPaths;
 
-  /// @throws MillraceException INVALID_ARGUMENT; NO_SUCH_KEY for a companion
+  /// @param validated the validated job request
+  /// @throws MillraceException INVALID_ARGUMENT; NO_SUCH_KEY if a companion is missing
   EachInputs(Catalog catalog, ValidatedRequest validated) {
     this.catalog = catalog;
     this.validated = validated;
@@ -69,7 +72,7 @@ final class EachInputs {
         names.stream().flatMap(ref -> localPath(ref).stream()).collect(Collectors.toSet());
   }
 
-  /// Refuses the options of `--each` where they can't work.
+  /// Rejects `--prune`, `--output-extension` and `--companion` in requests where they can't work.
   static void checkOptions(JobRequest request) {
     ProgramSettings settings = request.program().settings();
     boolean hasFolder =
@@ -100,7 +103,7 @@ final class EachInputs {
       case InputParts.Prefixed(PrefixInput prefix, _, List<ObjectRef> refs) -> {
         prefixes.add(prefix);
         refs.stream()
-            .filter(ref -> !ref.key().value().endsWith("/")) // shows an empty folder
+            .filter(ref -> !ref.key().value().endsWith("/")) // a marker for an empty folder
             .forEach(ref -> add(EachNames.label(prefix.prefix(), ref.key().value()), ref));
       }
     }
@@ -164,7 +167,7 @@ final class EachInputs {
     return rest;
   }
 
-  /// A label for each version of a group.
+  /// Returns the labels of a group's files, starting with the main input.
   Stream<String> labels(InputGroup group) {
     return Stream.concat(Stream.of(group.label()), companions.of(group.label()).stream());
   }

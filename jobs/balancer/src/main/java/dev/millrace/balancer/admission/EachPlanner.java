@@ -29,8 +29,9 @@ import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/// Compares the inputs of an `--each` request with the stored outputs, to decide which inputs need
-/// computing. It changes nothing. Thread-safe. See decision 51.
+/// Plans an `--each` request, which produces a separate output for each input file. It compares the
+/// inputs with the stored outputs, to decide which inputs need computing and which outputs are
+/// orphans whose input is gone. It changes nothing. Thread-safe. See decision 51.
 ///
 /// An input is skipped if its output is up to date. That means that a single job with the same
 /// program and owner wrote the output to this location from the same versions, that all the
@@ -165,7 +166,8 @@ public final class EachPlanner {
     return notes;
   }
 
-  /// A key can be a file and a folder at once, but a disk or a mount can't show both.
+  /// Returns a note if an output has the same name as an existing folder. The store allows that,
+  /// but a disk or a mount can't show both.
   private static Optional<String> clashNote(OutputFolder.Contents stored, Set<String> outputs) {
     Set<String> clashes = new HashSet<>(stored.markedFolders());
     stored
@@ -244,7 +246,7 @@ public final class EachPlanner {
   }
 
   /// Whether an earlier job ran an equivalent program, and its outputs may be reused. Only jobs
-  /// that were accepted with a result key qualify.
+  /// that were given a result key (the digest under which a result is recorded for reuse) qualify.
   private boolean isLike(JobInfo job, ValidatedRequest validated) {
     return job.provenance()
             .filter(from -> from.result().isPresent())

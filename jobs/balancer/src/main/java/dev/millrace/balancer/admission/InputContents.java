@@ -8,9 +8,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Holds the storage descriptions of a job's inputs: always the first, and as many of the following
-/// as fit into [#KEPT_BYTES]. Small files are stored inline in the catalog, so a hundred thousand
-/// of them would fill the heap. Workers look up the remaining inputs themselves. Immutable.
+/// Holds the size of each input of a job, and caches the inputs' storage descriptions (their chunk
+/// lists or inline contents). It caches the first description, and as many of the following as fit
+/// into [#KEPT_BYTES]. The limit is needed because small files are stored inline in the catalog, so
+/// a hundred thousand of them would fill the heap. Workers look up the remaining inputs themselves.
+/// Immutable.
 public final class InputContents {
   static final long KEPT_BYTES = 8 * ByteUnits.MIB;
 
@@ -49,7 +51,7 @@ public final class InputContents {
         };
   }
 
-  /// Plaintext lengths, in order.
+  /// Returns the unencrypted size of each input, in order.
   public List<Long> sizes() {
     return List.copyOf(sizes);
   }

@@ -53,7 +53,8 @@ record InputParts(List<Part> parts) {
     return refs;
   }
 
-  /// A label for each of [#refs].
+  /// Returns the label of each input in [#refs]. A label is the name under which the program sees
+  /// the input.
   List<String> labels() {
     List<String> labels = new ArrayList<>();
     for (Part part : parts) {

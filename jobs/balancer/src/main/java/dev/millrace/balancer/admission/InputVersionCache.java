@@ -11,9 +11,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/// Caches the versions that were looked up while pinning a request's inputs, because running the
-/// job needs the same data. Holds at most [InputContents#KEPT_BYTES]. Several threads may read it
-/// once nothing more is being added.
+/// Caches the catalog entries that were looked up while resolving a request's inputs to exact
+/// versions, because running the job needs the same data. It also records which inputs are symbolic
+/// links, for a warning. Holds at most [InputContents#KEPT_BYTES]. Several threads may read it once
+/// nothing more is being added.
 final class InputVersionCache {
   private final Map<ObjectRef, Stored> kept = new HashMap<>();
   private final Set<String> links = new HashSet<>();

@@ -39,6 +39,11 @@ import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
 /// Validates a job request and turns it into a job that can be run. Thread-safe.
+///
+/// This takes two calls. `validate` validates the request and resolves its inputs to exact
+/// versions, which is enough to look for a reusable earlier result. `admit` then collects what is
+/// needed to plan the job, such as the input sizes. Each input has a label, the name under which
+/// the program sees it, and a `Call` is the program bound to its arguments.
 public final class JobAdmission {
   static final int MAX_INPUTS = 100_000;
 
@@ -93,11 +98,11 @@ public final class JobAdmission {
 
   /// A job request that has passed validation.
   ///
-  /// @param inputs exact versions. Those that the request specified by version id may no longer
-  ///   exist
-  /// @param found the storage descriptions of the other inputs
+  /// @param inputs the inputs as exact versions. Those that the request specified by version id
+  ///   were not looked up, and may no longer exist
+  /// @param found the cached storage descriptions of the inputs that were looked up
   /// @param digest the program's digest
-  /// @param notLimited the resources that a worker can't limit for this job
+  /// @param notLimited the resources, such as CPU, whose limits a worker can't enforce for this job
   public record ValidatedRequest(
       Program program,
       Call call,
@@ -114,7 +119,8 @@ public final class JobAdmission {
           program, call, digest, notLimited, others, found, bucket, key, options, owner);
     }
 
-    /// A warning of symbolic links among the files. Only an archive stores them as links.
+    /// Returns a warning if some inputs are symbolic links. There is none for a program that
+    /// creates an archive, because it stores them as links.
     public Optional<String> linkNote() {
       return call.archives() ? Optional.empty() : found.linkNote();
     }
@@ -125,6 +131,7 @@ public final class JobAdmission {
     }
   }
 
+  /// Validates a request and resolves its inputs to exact versions.
   public ValidatedRequest validate(JobId id, JobRequest given) {
     var steps = new StepAdmission(catalog, programs, inCluster);
     JobRequest request =
@@ -236,6 +243,7 @@ public final class JobAdmission {
     return List.of(new InputParts.Exact(refs, request.labels().subList(from, to)));
   }
 
+  /// Checks the job's size, and collects the input sizes and storage descriptions needed to run it.
   public Admitted admit(ValidatedRequest validated) {
     JobSpec spec =
         new JobSpec(
@@ -277,7 +285,7 @@ public final class JobAdmission {
     return admitted(spec, prepared.call(), digest, new InputVersionCache());
   }
 
-  /// The bytes of all inputs that can still be found.
+  /// Returns the total size of the job's inputs that still exist.
   public long inputBytes(JobSpec spec) {
     long sizeBytes = 0;
     for (ObjectRef input : spec.inputs()) {
@@ -379,7 +387,8 @@ public final class JobAdmission {
     checkInputs(request.inputs(), request.labels(), request.program());
   }
 
-  /// Refuses inputs that are too many for one job.
+  /// Rejects a job whose inputs exceed the limits on their number or on the total length of their
+  /// names.
   static void checkSize(ValidatedRequest validated, List<ObjectRef> inputs, List<String> labels) {
     checkMost(inputs.size(), validated.program(), validated.call());
     checkInputs(inputs, labels, validated.program());
@@ -424,7 +433,8 @@ public final class JobAdmission {
     }
   }
 
-  /// With `--each` the inputs are independent, so a client that gets TOO_LARGE can divide them.
+  /// Returns the error for too many inputs. With `--each` the inputs are independent, so the code
+  /// is TOO_LARGE, which tells the client to divide them among several jobs.
   private static MillraceException tooMany(Program program, String why) {
     return program.settings().each()
         ? new MillraceException(

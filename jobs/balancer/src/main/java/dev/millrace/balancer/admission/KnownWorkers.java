@@ -26,9 +26,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 
-/// Tracks the live workers for job admission. A worker receives no command until its sandbox has
-/// been tested, so once the first command has been submitted, each worker that joins is asked to
-/// run the test. Thread-safe.
+/// Tracks the live workers and their latest offers (advertised capacity and capabilities), so that
+/// job admission knows what can run. Volunteer PCs are ignored. Thread-safe.
+///
+/// A worker can't run users' shell commands until its sandbox has passed a self-test. Tests start
+/// when the first such job is submitted, and from then on each worker that joins is tested.
+/// External ("foreign") workers, which connect through a gateway, are never tested.
 final class KnownWorkers implements Workers.Listener {
   private static final Program ANY_COMMAND =
       new Program.Executable("true", Program.Cut.LINES, Optional.empty(), false, List.of());
@@ -37,6 +40,8 @@ final class KnownWorkers implements Workers.Listener {
       test -> Thread.ofVirtual().name("millrace-sandbox-test").start(test);
 
   /// A sandbox that has passed its self-test.
+  ///
+  /// @param notLimited the resources whose limits the sandbox can't enforce
   record TestedSandbox(SandboxLevel level, List<String> notLimited) {}
 
   /// A worker with its last offer.
@@ -92,7 +97,8 @@ final class KnownWorkers implements Workers.Listener {
     tests.remove(node);
   }
 
-  /// The workers that take new tasks, by their ids. Suspect ones come last.
+  /// Returns the workers that accept new tasks, ordered by node id. Workers that are suspected to
+  /// have failed come last.
   synchronized List<KnownWorker> all() {
     Set<NodeId> silent = Set.copyOf(suspects);
     return workers.values().stream()

@@ -33,12 +33,13 @@ import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Determines which programs jobs can use, based on the offers of the live workers. Thread-safe.
-/// See decision 37.
+/// Determines which programs jobs can use, based on the offers (advertised capacity and
+/// capabilities) of the live workers. Thread-safe. See decision 37.
 ///
-/// The balancer plans shell commands and its own instructions itself. It accepts these even if
-/// there is no worker, and the job then waits for one. For any other instruction, it asks a worker
-/// that has the instruction to describe it.
+/// The balancer plans shell commands and its built-in instructions itself. It accepts these even if
+/// there is no worker, and the job then waits for one. For any other instruction, such as one from
+/// a plug-in, it asks a worker that has the instruction to describe it. External ("foreign")
+/// workers, which connect through a gateway, don't count toward the capacity for commands.
 public final class OfferedPrograms implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(OfferedPrograms.class);
 
@@ -50,7 +51,7 @@ public final class OfferedPrograms implements AutoCloseable {
 
   /// A program with its arguments, ready to be planned.
   ///
-  /// @param notLimited the resources that one of its workers can't limit
+  /// @param notLimited the resources whose limits at least one of the job's workers can't enforce
   record Prepared(Call call, Sha256 digest, List<String> notLimited) {}
 
   /// @param own the balancer's own programs. In a cluster they include no plug-ins, and their
@@ -105,7 +106,8 @@ public final class OfferedPrograms implements AutoCloseable {
     return new Prepared(plan(program, options), own.digest(program), List.of());
   }
 
-  /// A call that does not depend on the sandbox of this machine.
+  /// Binds a program to its arguments for planning only. The call is marked as unsandboxed, so that
+  /// it doesn't depend on this machine's sandbox.
   private Call plan(Program program, JobOptions options) {
     return own.call(program, new JobOptions(options.limits(), true, options.priority()));
   }
@@ -127,7 +129,7 @@ public final class OfferedPrograms implements AutoCloseable {
     return new Prepared(call, traits.digest(), List.of());
   }
 
-  /// The memory and cores that each of the store's own workers has for commands.
+  /// Returns the memory and cores that each worker has for commands, excluding external workers.
   List<Resources> capacities() {
     if (offers().isEmpty()) {
       workers.awaitKnown();
@@ -179,7 +181,8 @@ public final class OfferedPrograms implements AutoCloseable {
         || all.stream().anyMatch(one -> one.sandbox().isEmpty() || one.runsImages(architecture));
   }
 
-  /// The resources that one of the job's possible workers can't limit.
+  /// Returns the resources whose limits can't be enforced by at least one worker that may run the
+  /// job.
   private List<String> notLimited(Program program, JobOptions options) {
     return options.sandbox().stream()
         .flatMap(chosen ->
@@ -232,7 +235,8 @@ public final class OfferedPrograms implements AutoCloseable {
         known.sandboxes().stream().map(KnownWorkers.TestedSandbox::level).toList());
   }
 
-  /// What each worker offers to commands. A worker that reserves nothing counts by its slots.
+  /// Returns the memory and cores that each worker has for commands. For a worker that reports no
+  /// limit, this is estimated as one core and the default task memory per slot.
   public List<Resources> capacity() {
     workers.awaitKnown();
     return offers().stream()

@@ -12,13 +12,15 @@ import dev.millrace.net.Catalog;
 import java.util.List;
 import java.util.Optional;
 
-/// Chooses the [Overwrite] policy of a new job. Thread-safe.
+/// Chooses the [Overwrite] policy of a new job, which says which existing files the job may replace
+/// when it publishes its outputs. Thread-safe.
 record OutputAdmission(Catalog catalog) {
   /// Returns the request's options with the policy to record. Only a job that writes to a user's
   /// bucket has one.
   ///
-  /// A job whose single output is already protected is refused here, to save the computation. The
-  /// binding check takes place when the job publishes.
+  /// If the job has a single output that the policy already forbids replacing, it is refused here,
+  /// to save the computation. The authoritative check takes place when the job publishes its
+  /// outputs.
   JobOptions options(JobRequest request, boolean singleOutput) {
     if (request.program().isStep()) {
       return request.options(); // Even a step that can't write needs the cutoff, for its snapshot.

@@ -11,8 +11,9 @@ import dev.millrace.model.Step;
 import dev.millrace.model.WithFiles;
 import java.util.List;
 
-/// Limits the size of a program's text. The text is part of the job's record, and stays in memory,
-/// along with everything derived from it, while the job runs.
+/// Limits the size of a program's text: its command or instruction name, arguments, settings and
+/// file names. The text is part of the job's record, and stays in memory, along with everything
+/// derived from it, while the job runs.
 public final class ProgramText {
   /// The size limit for all arguments of an instruction, or for the commands and names of an
   /// executable. It is half of what Linux accepts on a command line.

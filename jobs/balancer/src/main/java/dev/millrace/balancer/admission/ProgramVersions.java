@@ -12,7 +12,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/// Which workers have which version of one instruction. Pure.
+/// Groups the workers by which version (digest) of one instruction they have installed, and builds
+/// the errors for version mismatches. Pure.
 public final class ProgramVersions {
   private static final int NAMED_NODES = 8;
   private static final int VERSION_DIGITS = 8;

@@ -10,8 +10,9 @@ import dev.millrace.program.TaskContext;
 import java.io.OutputStream;
 import java.util.Optional;
 
-/// Stands in for the call of a program that is installed only on workers. It can be used to plan a
-/// job, but can't run.
+/// A placeholder for a `Call` (a program bound to its arguments) whose code is installed only on
+/// workers, as with a plug-in. It is built from a worker's description of how the program splits
+/// its input and combines its output, so the balancer can plan the job, but it can't be run.
 public record RemoteProgramCall(Split split, Combine combine, int mostInputs) implements Call {
   /// Returns a call with the given shape. Returns empty for a multi-stage program, because only the
   /// program's own code can plan its stages.

@@ -16,12 +16,14 @@ import java.util.SortedSet;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/// Chooses the sandbox level of a job from the levels of the workers and the store's policy.
-/// Thread-safe. See decision 213.
+/// Chooses the sandbox level of a job from the levels of the workers and the store's policy. From
+/// weakest to strongest, the levels are none, restricted, watched and full, and only the last two
+/// use Linux namespaces. Thread-safe. See decision 213.
 ///
-/// A job gets the weakest level that it may use, so that all permitted workers can take part, but a
-/// command does without namespaces only if no worker has them. With a full, a watched and a
-/// restricted worker, a query runs on all three and a command on the first two.
+/// A job gets the weakest level that it may use, so that all permitted workers can take part.
+/// However, a shell command runs without namespaces only if no worker has them. For example, with a
+/// full, a watched and a restricted worker, a query runs on all three and a command on the first
+/// two.
 public final class SandboxAdmission {
   private static final String NO_SANDBOX =
       "warning: this job has no sandbox, so it can read and change all your files, including the store's keys: see 'millrace doctor'";
@@ -39,9 +41,10 @@ public final class SandboxAdmission {
     settings = other;
   }
 
-  /// Returns the request with its sandbox, if it needs one.
+  /// Returns the request with its sandbox level set, if the program needs a sandbox.
   ///
-  /// @throws MillraceException SANDBOX_INCOMPLETE if the job may use no worker's level
+  /// @throws MillraceException SANDBOX_INCOMPLETE if the policy allows none of the workers' levels
+  ///   for this job
   public JobRequest assign(JobRequest request) {
     Program program = request.program();
     if (!program.startsProcesses() || request.options().unsandboxed()) {

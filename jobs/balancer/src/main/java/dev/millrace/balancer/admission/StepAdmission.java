@@ -29,22 +29,23 @@ import java.util.regex.Pattern;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
-/// Checks the request for a [Step], and fills in what its job needs: the output bucket, the
-/// overwrite policy and the memory limit. The cost doesn't depend on the size of the bound folders.
-/// Thread-safe. See decision 254.
+/// Validates the request for a workflow [Step], and fills in what its job needs: the output bucket,
+/// the overwrite policy and the memory limit. A step is a command that runs in a container image,
+/// with stored folders or files mounted into it (its *binds*). The cost of validation doesn't
+/// depend on the size of the bound folders. Thread-safe. See decision 254.
 ///
-/// In a cluster, the job also gets one input: the largest file that the step is likely to read. It
-/// only serves to place the step, and the commit replaces it with the files that were really
-/// opened.
+/// In a cluster, the job also gets one input: the largest file that the step is likely to read.
+/// That input only serves to schedule the step near its data. When the step's changes are
+/// committed, it is replaced with the files that were really opened.
 record StepAdmission(Catalog catalog, OfferedPrograms programs, boolean inCluster) {
   private static final int LOOKUPS_AT_ONCE = 32;
 
-  /// The most words of the command line that are looked up as files.
+  /// The maximum number of command-line words that are looked up as files.
   private static final int MAX_WORDS = 64;
 
   private static final int MAX_HINTS = 256;
 
-  /// The most bound folders that are sampled, and the number of files sampled in each.
+  /// The maximum number of bound folders that are sampled, and the number of files sampled in each.
   private static final int SAMPLED_FOLDERS = 16;
 
   private static final int SAMPLED_FILES = 100;
@@ -55,6 +56,8 @@ record StepAdmission(Catalog catalog, OfferedPrograms programs, boolean inCluste
   private static final long MIN_MEMORY_BYTES = ByteUnits.GIB;
   private static final Pattern WORD_SEPARATORS = Pattern.compile("[\\s'\"<>|;&(),=]+");
 
+  /// Validates a step's request, and returns the completed request.
+  ///
   /// @throws MillraceException INVALID_ARGUMENT, NO_SUCH_BUCKET, NO_SUCH_KEY
   JobRequest complete(JobId id, JobRequest request, Step given) {
     check(request, given);

@@ -11,13 +11,15 @@ import dev.millrace.program.Combine;
 import dev.millrace.program.Instructions;
 import java.util.stream.Stream;
 
-/// Rejects jobs in which volunteers aren't allowed or aren't able to take part.
+/// Rejects a job that asks for volunteers (PCs outside the cluster that contribute CPU time) if
+/// they can't run its program or may not see its input buckets.
 public final class VolunteerRule {
   private VolunteerRule() {}
 
-  /// Refuses a request that volunteers may not take part in.
+  /// Checks that volunteers may take part in a request.
   ///
-  /// @throws MillraceException INVALID_ARGUMENT for the program, ACCESS_DENIED for a bucket
+  /// @throws MillraceException INVALID_ARGUMENT if volunteers can't run the program, or
+  ///   ACCESS_DENIED if an input bucket doesn't allow them
   public static void check(JobRequest request, Call call, VolunteerLedger ledger) {
     if (!(request.program() instanceof Program.Instruction instruction)) {
       throw refusal("volunteers can't run shell commands");

@@ -22,13 +22,15 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Gatherers;
 
-/// The files of a job that runs Python calls for an executor with an output folder. See decision
-/// 232.
+/// Handles the output files of a job that runs function calls for an executor of the Python
+/// package, when that executor has an output folder. It stores the calls' return values separately,
+/// and prevents two calls of one executor from writing the same file. See decision 232.
 record CallOutputs(Catalog catalog, JobId job, JobSpec spec) {
   /// The file with the calls' return values. The Python package uses the same name.
   private static final String REPORT = ".millrace-report";
 
-  /// Stores the report as `.results/JOB`, and returns the other files. Idempotent.
+  /// Stores the file of return values as `.results/JOB`, and returns the job's other files.
+  /// Idempotent.
   List<PublishedFile> storeReport(List<PublishedFile> files) {
     List<PublishedFile> others = new ArrayList<>();
     for (PublishedFile file : files) {

@@ -36,8 +36,9 @@ import java.util.function.Predicate;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
-/// Reads the output folder of an `--each` job, to find the outputs that the same owner's earlier
-/// `--each` jobs wrote there.
+/// Reads the output folder of an `--each` job (a job that produces a separate output for each
+/// input), to find the outputs that the same owner's earlier `--each` jobs wrote there. The files
+/// that one job wrote for one input form an [OutputSet].
 ///
 /// Every version records the job that wrote it, and every job records its inputs. One listing and
 /// one lookup per earlier job are therefore enough to find the outputs of each input. Thread-safe.
@@ -54,8 +55,10 @@ public record OutputFolder(
   /// The result of listing the folder.
   ///
   /// @param sets the output sets. Several have the same path if several jobs have left files there
-  /// @param foreignFiles the paths of the other files in the folders of the requested outputs
-  /// @param markedFolders the requested outputs that are stored as folders, or contain such folders
+  /// @param foreignFiles the paths of files that lie in a requested output's folder but belong to
+  ///   no output set, such as files that a user added
+  /// @param markedFolders the requested outputs that have an explicit folder marker, at their own
+  ///   path or below it
   public record Contents(
       List<OutputSet> sets, List<String> foreignFiles, Set<String> markedFolders) {}
 

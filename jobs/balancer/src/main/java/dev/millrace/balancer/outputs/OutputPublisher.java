@@ -43,7 +43,8 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Publishes the files that jobs write. With `--each`, an input's new files replace all its earlier
+/// Publishes the files that jobs write, by committing them to the catalog. A job with `--each`
+/// produces a separate output for each input, and an input's new files replace all its earlier
 /// files in one catalog command. Thread-safe.
 ///
 /// Until an upgrade from release 0.2 is finished, the catalog doesn't accept removals. Earlier
@@ -70,7 +71,7 @@ public final class OutputPublisher {
     this.ids = ids;
   }
 
-  /// Stores all outputs of a job, and ends it.
+  /// Commits all outputs of a job, and marks the job as ended.
   public Job publish(JobSpec spec, PublishFiles plain) {
     if (!spec.program().settings().callGroup().isEmpty()) {
       return publishCalls(spec, plain);
@@ -91,7 +92,7 @@ public final class OutputPublisher {
     }
   }
 
-  /// Commits a step's changes, and ends its job.
+  /// Commits the file changes of a workflow step, and marks its job as ended.
   public Job publishStep(JobId job, TaskResult result, JobHistory history, List<String> notes) {
     return catalog.execute(
         new PublishStep(
@@ -166,8 +167,9 @@ public final class OutputPublisher {
     var folder = new OutputFolder(catalog, spec.outputBucket(), spec.outputKey(), spec.owner());
     for (OutputSet set : folder.read(changes.keySet(), false, staying::contains).sets()) {
       Change change = Objects.requireNonNull(changes.get(set.path()));
-      // A failed job may have stored these files, and a later job replaced them. They don't become
-      // current again when the failed job is retried, so the later set must stay whole.
+      // This job may have stored these files before it failed, and a later job may then have
+      // replaced them. They don't become current again when this job is retried, so the later job's
+      // files must not be removed.
       boolean overtaken =
           set.writer().id().compareTo(job) > 0
               && change.files().stream().limit(1).anyMatch(folder::has);
@@ -223,7 +225,7 @@ public final class OutputPublisher {
         throw e;
       }
       LOG.warn("event=output-not-stored job={} reason=\"{}\"", job, e.getMessage());
-      return Optional.empty(); // the next job computes it again
+      return Optional.empty(); // The next job will compute this output again.
     }
   }
 

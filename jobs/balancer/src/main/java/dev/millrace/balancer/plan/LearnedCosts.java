@@ -4,12 +4,13 @@ import dev.millrace.base.ByteUnits;
 import dev.millrace.base.LruMap;
 import java.util.Optional;
 
-/// Learns each program's cost on one slot from its finished pieces: a startup time and a time per
-/// byte. Remembers the 1,000 most recently used programs. Not thread-safe.
+/// Learns how long each program takes to process a *piece* (the part of a job's input that one task
+/// processes), as a startup time plus a time per byte. The scheduler uses this to choose piece
+/// sizes. Remembers the 1,000 most recently used programs. Not thread-safe.
 ///
-/// The model is a least-squares line through the sizes and durations of pieces. Each new piece
-/// reduces the weight of the earlier ones by a tenth. If the sizes are too similar to fit a line,
-/// all time is attributed to bytes.
+/// The model is a least-squares line through the sizes and durations of finished pieces. Each new
+/// piece reduces the weight of the earlier ones by a tenth. If the sizes are too similar to fit a
+/// line, all time is attributed to bytes.
 public final class LearnedCosts {
   private static final double FADE = 0.9;
   private static final int MAX_PROGRAMS = 1000;
@@ -18,8 +19,8 @@ public final class LearnedCosts {
   private static final double FIRST_NANOS = 2e7;
   private static final double SHORT_NANOS = 1e7;
 
-  /// A piece takes at least this many times its startup time, so that startup costs at most a
-  /// tenth.
+  /// Pieces are sized to take at least this many times their startup time, so that startup costs at
+  /// most a tenth.
   private static final double STARTS = 10;
 
   /// How much the sizes must vary (standard deviation divided by mean) before startup time can be

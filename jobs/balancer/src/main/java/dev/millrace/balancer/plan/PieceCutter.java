@@ -14,19 +14,20 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 
-/// Cuts a job's input into pieces by guided self-scheduling (Polychronopoulos and Kuck, 1987). The
-/// size of each piece is a quarter of the remaining input divided by the number of slots, within
-/// the limits for pieces. So large pieces come first and small ones last, and all slots finish at
-/// about the same time. Pieces are large enough to be efficient, unless there would be fewer than
-/// about four for each slot, or fewer than one for each slot in a short job. See decision 16.
+/// Divides a job's input into *pieces*, each of which is processed by one task. It uses guided
+/// self-scheduling (Polychronopoulos and Kuck, 1987): the size of each piece is a quarter of the
+/// remaining input divided by the number of task slots, within the limits for pieces. So large
+/// pieces come first and small ones last, and all slots finish at about the same time. Pieces are
+/// large enough to be efficient, unless there would be fewer than about four for each slot, or
+/// fewer than one for each slot in a short job. See decision 16.
 ///
 /// For example, with two slots 1 GiB is cut into pieces of 128, 64, 64 … 8 MiB, if such pieces are
 /// efficient. Small pieces come before them when [PieceSizes] asks for them.
 ///
-/// Large pieces end on a run boundary (a run is 64 MiB stored on the same nodes), and smaller ones
-/// on a chunk or frame boundary, counted from the start of the input. Up to 1,000 small inputs are
-/// packed into one piece. If an input ends near the planned end of a piece, the piece ends there. A
-/// completely empty input becomes one piece.
+/// Large pieces end on a run boundary (a *run* is 64 MiB of a file that is stored on the same
+/// nodes), and smaller ones on a chunk or frame boundary, counted from the start of the input. Up
+/// to 1,000 small inputs are packed into one piece. If an input ends near the planned end of a
+/// piece, the piece ends there. A completely empty input becomes one piece.
 public final class PieceCutter {
   /// The largest piece, except for an input that can't be cut.
   public static final long MAX_BYTES = 256 * ByteUnits.MIB;
@@ -43,8 +44,9 @@ public final class PieceCutter {
 
   private static final int PIECES_PER_SLOT = 4;
 
-  /// How much larger the later pieces of a probe are than the first. Startup cost can't be measured
-  /// from pieces of a single size.
+  /// If a program's cost is unknown, the job begins with small *probe* pieces. The later probe
+  /// pieces are this many times larger than the first, because startup cost can't be measured from
+  /// pieces of a single size.
   private static final int PROBE_FACTOR = 4;
 
   private final InputLayout layout;
@@ -166,7 +168,7 @@ public final class PieceCutter {
             || canCut(piece.end(), after.getValue().offset(), after.getKey() - piece.task() - 1));
   }
 
-  /// Whether [#cutInto] can make this many pieces of a gap.
+  /// Whether [#cutInto] can divide the range from `from` to `to` into exactly `count` pieces.
   private boolean canCut(long from, long to, int count) {
     if (count <= 0 || to <= from) {
       return count == 0 && to == from;

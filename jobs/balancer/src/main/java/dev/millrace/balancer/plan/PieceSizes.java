@@ -2,10 +2,11 @@ package dev.millrace.balancer.plan;
 
 import dev.millrace.base.Check;
 
-/// The preferred sizes for a job's pieces.
+/// The preferred sizes for a job's *pieces*, which are the parts of its input that individual tasks
+/// process. [PieceCutter] follows these sizes.
 ///
-/// @param shortBytes the size below which input isn't worth splitting, unless another slot is
-///   available
+/// @param shortBytes the smallest piece that is worth a task of its own. Smaller pieces are used
+///   only to give every task slot some work
 /// @param leastBytes the minimum piece size, as long as each slot still gets several pieces
 /// @param mostBytes the maximum piece size
 /// @param firstBytes the size of the first piece, chosen so that output appears immediately
@@ -45,7 +46,7 @@ public record PieceSizes(
     return new PieceSizes(shortBytes, leastBytes, mostBytes, mostBytes, false);
   }
 
-  /// Whether pieces cut by these sizes are about as large as by the others.
+  /// Whether the minimum and maximum sizes are both within a factor of 1.5 of those in `other`.
   public boolean isLike(PieceSizes other) {
     return alike(leastBytes, other.leastBytes) && alike(mostBytes, other.mostBytes);
   }

@@ -5,9 +5,10 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/// Estimates a job's remaining time: the remaining bytes, divided by the median speed of a slot and
-/// by the number of usable slots. The quartiles of that speed give the range. Pieces are weighted
-/// by size, because small pieces reflect startup time more than speed.
+/// Estimates a job's remaining time: the remaining bytes, divided by the median speed of a task and
+/// by the number of usable task slots. The quartiles of that speed give the range. Speeds are
+/// measured per *piece* (the part of the input that one task processes), and weighted by size,
+/// because small pieces reflect startup time more than speed.
 public final class RemainingTimeEstimator {
   /// The number of pieces whose speed must be known before an estimate is given.
   private static final int SAMPLES = 3;
@@ -16,7 +17,7 @@ public final class RemainingTimeEstimator {
 
   /// How many bytes a piece has read, and how long that took.
   public record Pace(long bytes, long nanos) {
-    /// The time for this many bytes at this pace.
+    /// Returns the time that `otherBytes` would take at this speed.
     public long nanosFor(long otherBytes) {
       return (long) ((double) nanos * otherBytes / bytes);
     }

@@ -23,7 +23,7 @@ public final class SpeedWindow {
     }
   }
 
-  /// The speed is 0 before the second sample.
+  /// Returns the throughput, or 0 if there are fewer than two samples.
   public long bytesPerSecond() {
     Sample first = samples.peekFirst();
     Sample last = samples.peekLast();

@@ -12,11 +12,12 @@ import dev.millrace.net.LostChunks;
 import dev.millrace.net.VolumeLeases;
 import java.util.function.Supplier;
 
-/// The operations on stored content that a balancer needs. Thread-safe.
+/// The operations on stored file contents that the balancer (job scheduler) needs. Thread-safe.
 public interface JobContent {
+  /// Creates the key with which a new job's output is encrypted.
   WrappedKey newSessionKey();
 
-  /// Whether content has all copies that a policy asks for.
+  /// Whether the content has as many copies as the storage policy requires.
   boolean hasAllCopies(Content content, StoragePolicy policy);
 
   /// The chunks that the store has lost.

@@ -25,7 +25,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
-/// Finds an earlier job whose result a new job can partly reuse. Thread-safe.
+/// Finds an earlier job that ran the same program on some of a new job's inputs, so that the new
+/// job can reuse those parts of its result. Such related jobs are called *kin*, and share a digest
+/// by which the catalog finds them. Thread-safe.
 public final class PartialReuse {
   private final Catalog catalog;
   private final JobContent store;
@@ -39,7 +41,8 @@ public final class PartialReuse {
   ///
   /// @param key the key with which the new job must encrypt its own output, if it reuses encrypted
   ///   output
-  /// @param rest the pieces that still have to run
+  /// @param takeOver the earlier result, and the task results that the new job copies from it
+  /// @param rest the pieces of the input that still have to be processed
   public record Found(JobId from, Optional<WrappedKey> key, TakeOver takeOver, List<Piece> rest) {}
 
   /// Returns the reuse that skips the most input, or empty if nothing can be reused.
@@ -60,7 +63,7 @@ public final class PartialReuse {
     for (ReusableJob earlier : candidates) {
       Optional<JobSpec> spec = spec(earlier.job().id());
       if (spec.isEmpty()) {
-        continue; // it was removed since
+        continue; // The job has been removed since the search.
       }
       ReusedParts taken =
           ReusedParts.plan(

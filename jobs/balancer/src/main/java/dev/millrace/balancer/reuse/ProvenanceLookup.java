@@ -24,7 +24,8 @@ import java.util.Optional;
 /// Explains where a job's result came from, using the provenance recorded in the catalog.
 /// Thread-safe.
 public final class ProvenanceLookup {
-  /// The maximum number of ancestors listed.
+  /// The maximum length of the chain of earlier jobs that an explanation lists, where each job
+  /// reused the result of the next.
   static final int ANCESTORS = 20;
 
   private final Catalog catalog;
@@ -98,7 +99,7 @@ public final class ProvenanceLookup {
     return ancestors;
   }
 
-  /// Returns a job, unless the catalog has forgotten it.
+  /// Returns a job, or empty if its record has been removed from the catalog.
   private Optional<Job> find(JobId id) {
     return Failures.emptyOn(
         ErrorCode.NO_SUCH_JOB, () -> catalog.query(new CatalogQuery.GetJob(id)));

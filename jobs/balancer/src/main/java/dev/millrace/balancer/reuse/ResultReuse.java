@@ -124,7 +124,7 @@ public final class ResultReuse {
       if (e.code().kind() != ErrorCode.Kind.USER) {
         throw e;
       }
-      return false; // It was removed since.
+      return false; // The result has been removed in the meantime.
     }
   }
 

@@ -21,13 +21,14 @@ import java.util.OptionalLong;
 import java.util.function.Function;
 
 /// The parts of an earlier job's result that a new job with the same program and arguments can
-/// reuse. Pure.
+/// reuse. This class does no I/O.
 ///
-/// The unit of reuse is the *group*: the shortest sequence of pieces that covers only whole inputs.
-/// One large input is a group of many pieces, and a piece that packs a thousand small inputs is a
-/// group by itself. A group is reused if the new job has the same inputs in the same order, with
-/// the same names and no other inputs between them. The inputs between reused groups are cut and
-/// run as if they were the only ones.
+/// A *piece* is the part of the input that one task processes. The unit of reuse is the *group*:
+/// the shortest sequence of pieces that covers only whole inputs. One large input is a group of
+/// many pieces, and a piece that packs a thousand small inputs is a group by itself. A group is
+/// reused if the new job has the same inputs in the same order, with the same names and no other
+/// inputs between them. The inputs between reused groups are cut and run as if they were the only
+/// ones.
 ///
 /// ```
 /// before   | a      a      a | b c d e | f    f |
@@ -126,7 +127,7 @@ public record ReusedParts(List<TaskResult> results, List<Piece> rest, long input
     List<TaskResult> results = new ArrayList<>();
     List<Piece> rest = new ArrayList<>();
     long inputBytes = 0;
-    int at = 0; // inputs before this one have their tasks
+    int at = 0; // the first input that has no tasks yet
     for (int input = 0; input < tokens.size(); ) {
       Optional<Group> group = match(byFirst, old, tokens, input, layout);
       if (group.isEmpty()) {

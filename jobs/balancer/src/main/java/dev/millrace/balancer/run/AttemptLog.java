@@ -27,13 +27,14 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
-/// The history of one job's task attempts, used for display and by [MissingAttempts]. Changes are
-/// saved along with the job's other catalog commands, so the next balancer can continue the
-/// history.
+/// The history of one job's task attempts (each execution of a task on a worker), used for display
+/// and by [MissingAttempts]. Changes are saved along with the job's other catalog commands, so that
+/// a balancer that takes over can continue the history.
 ///
 /// The log keeps the first [#USUAL_ATTEMPTS] attempts. After that it keeps only
 /// [unusual][TaskAttempt#unusual] ones, up to [#MAX_ATTEMPTS] in all. The totals count every
-/// attempt.
+/// attempt. An attempt can also be *announced*, which means that it is saved before it is sent to
+/// its worker.
 ///
 /// Not thread-safe. Times are nanoseconds of one monotonic clock.
 public final class AttemptLog {
@@ -53,7 +54,7 @@ public final class AttemptLog {
   private final Map<Integer, TaskAttempt> unsaved = new TreeMap<>();
   private final Map<NodeId, NodeWork> nodes = new TreeMap<>();
 
-  /// Attempts from before [#begin] that left no result.
+  /// The attempts from before [#begin], started by an earlier balancer, that left no result.
   private final List<TaskAttempt> unfinished = new ArrayList<>();
 
   /// Attempts that aren't sent to their workers until they have been saved in the catalog.
@@ -146,7 +147,8 @@ public final class AttemptLog {
     return false;
   }
 
-  /// Requests that an attempt that has just started be saved immediately.
+  /// Requests that an attempt that has just started be saved in the catalog before it is sent to
+  /// its worker.
   ///
   /// @param brief whether the attempt takes less time than saving it would
   /// @return false if the attempt isn't worth saving, or the log is full
@@ -265,7 +267,8 @@ public final class AttemptLog {
     }
   }
 
-  /// The kept and the running attempts from an index on.
+  /// Returns one page of the history, starting at attempt index `from`. It includes the running
+  /// attempts.
   public JobHistory page(int from, long now) {
     NavigableMap<Integer, TaskAttempt> all = new TreeMap<>(kept);
     running.values().forEach(attempt -> all.put(attempt.index(), attempt.until(millis(now))));

@@ -10,18 +10,20 @@ import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.task.JobHistory;
 import java.util.List;
 
-/// What a job needs done in the catalog next.
+/// The next catalog operation that a running job needs. `JobRun` decides it, and the job's driver
+/// thread carries it out.
 public sealed interface CatalogAction {
-  /// Do nothing before the job changes, or a while has passed.
+  /// Nothing needs doing yet. Wait until the job changes or a timeout passes.
   record Await() implements CatalogAction {}
 
-  /// Save the changes of the [AttemptLog], although no result is due.
+  /// Save the changes to the [AttemptLog] on their own, because no task results are due to be saved
+  /// with them.
   record Note() implements CatalogAction {}
 
   /// Record these finished tasks.
   record Save(List<TaskResult> results) implements CatalogAction {}
 
-  /// Decide what follows a completed stage.
+  /// Decide whether another stage of tasks follows the one that has just completed.
   record Plan(int stage, List<TaskResult> results) implements CatalogAction {}
 
   /// Assemble the job's result and publish it.

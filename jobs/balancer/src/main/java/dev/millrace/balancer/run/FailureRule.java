@@ -7,12 +7,12 @@ import dev.millrace.model.FailureKind;
 import java.util.OptionalLong;
 import java.util.Set;
 
-/// Decides what happens after a task fails. Pure.
+/// Decides whether a failed task is retried, and whether its failure ends the job. Pure.
 ///
 /// The [FailureKind] determines whether a task is retried. If a task's program fails or hits a
-/// limit on its last try, the task is set aside and the others continue, because it can be rerun
-/// alone later. A job ends immediately if too many of its tasks fail, or if a task finally fails
-/// for any other reason.
+/// limit on its last try, the task is *set aside*: the other tasks continue, and the user can rerun
+/// it alone later. A job ends immediately if too many of its tasks are set aside, or if a task runs
+/// out of tries for any other reason.
 ///
 /// @param clustered whether other workers may exist, and outputs can be lost
 /// @param deaths how many workers may die while running a task before the task is set aside
@@ -20,7 +20,7 @@ import java.util.Set;
 public record FailureRule(boolean clustered, int deaths, boolean once) {
   static final FailureRule ONE_MACHINE = new FailureRule(false, Integer.MAX_VALUE, false);
 
-  /// The rule for plug-ins, foreign workers and unsandboxed commands, all of which can crash their
+  /// The rule for plug-ins, external workers and unsandboxed commands, all of which can crash their
   /// worker.
   static final FailureRule UNCONFINED = new FailureRule(true, 2, false);
 
@@ -76,7 +76,8 @@ public record FailureRule(boolean clustered, int deaths, boolean once) {
         : CONFINED;
   }
 
-  /// Returns a copy for a step, which is only repeated when its worker is lost.
+  /// Returns a copy of this rule for a workflow step, which is not retried when its program fails,
+  /// only when its worker is lost.
   public FailureRule forStep() {
     return new FailureRule(clustered, deaths, true);
   }

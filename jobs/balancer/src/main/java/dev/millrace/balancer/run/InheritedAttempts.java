@@ -14,8 +14,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/// Tracks the attempts that earlier balancers started and that workers still hold, until their jobs
-/// adopt or reject them. Not thread-safe.
+/// Tracks the task attempts that workers still hold, running or finished, when this balancer takes
+/// over from an earlier one. Each stays here until its resumed job either adopts it, so that the
+/// work isn't repeated, or rejects it. Not thread-safe.
 public final class InheritedAttempts {
   /// An attempt, and the worker that holds it.
   public record Item(NodeId worker, HeldAttempt held) {
@@ -23,8 +24,8 @@ public final class InheritedAttempts {
       return new Piece(held.task().task(), held.inputOffset(), held.inputBytes());
     }
 
-    /// Returns the directive that rejects this attempt. A finished attempt is released rather than
-    /// discarded, because an earlier balancer may have recorded its result.
+    /// Returns the message that tells the worker to drop this attempt. A finished attempt is
+    /// released rather than discarded, because an earlier balancer may have recorded its result.
     public WorkerDirective refusal() {
       return held.result().isPresent()
           ? new WorkerDirective.Release(worker, List.of(held.attempt()))
@@ -32,7 +33,8 @@ public final class InheritedAttempts {
     }
   }
 
-  /// Results before running attempts, and then the newest cut before older ones.
+  /// Orders finished attempts before running ones, and then those from the most recent balancer
+  /// before older ones.
   private static final Comparator<Item> BEST_FIRST =
       Comparator.<Item, Boolean>comparing(item -> item.held().result().isEmpty())
           .thenComparingLong(item -> -item.held().attempt().epoch());
@@ -73,14 +75,15 @@ public final class InheritedAttempts {
     }
   }
 
-  /// The pieces of a job's input that workers hold, the best first. They may overlap.
+  /// Returns the pieces of a job's input that workers hold attempts for, in `BEST_FIRST` order.
+  /// They may overlap, because different balancers may have split the input differently.
   public List<Piece> pieces(JobId job) {
     return find(item -> item.held().job().equals(job) && item.held().task().stage() == 0).stream()
         .map(Item::piece)
         .toList();
   }
 
-  /// Removes attempts and returns them, the best first.
+  /// Removes and returns the matching attempts, in `BEST_FIRST` order.
   public List<Item> take(Predicate<Item> wanted) {
     List<Item> taken = find(wanted);
     taken.forEach(item -> items.remove(item.held().attempt()));

@@ -41,6 +41,8 @@ final class JobMeter {
     resultBytes = bytes;
   }
 
+  /// Builds the job's progress report, including an estimate of the remaining time.
+  ///
   /// @param goesOn whether more tasks may run
   /// @param usableSlots the number of slots that this job can expect to use
   JobProgress progress(
@@ -66,7 +68,8 @@ final class JobMeter {
         stage.tasks(),
         job.state().ended() ? 0 : speed.bytesPerSecond(),
         remaining,
-        // A step's input is only used for placement, and isn't read as a piece.
+        // A workflow step's input only guides the choice of worker and isn't read as a piece, so a
+        // step never counts as stalled.
         job.spec().program().isStep() ? Optional.empty() : stall(stage, now),
         combine instanceof Combine.ConcatenateInOrder ? stage.bytesInOrder() : resultBytes,
         Optional.empty(),
@@ -82,7 +85,7 @@ final class JobMeter {
                     new TaskId(stage.stage(), stall.task()), stall.nanos() / NANOS_PER_SECOND));
   }
 
-  /// About how many bytes later stages will read.
+  /// Estimates how many bytes the job's later stages will read.
   private long laterBytes(StageRun stage) {
     return combine instanceof Combine.Stages stages
         ? Math.max(0, stages.plan().passes() - stage.stage()) * stage.totalBytes()

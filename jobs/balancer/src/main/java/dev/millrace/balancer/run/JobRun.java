@@ -67,8 +67,8 @@ public final class JobRun {
   private Job job;
   private StageRun stage;
 
-  /// All stages that have begun. The present one is the last, except while lost outputs of an
-  /// earlier one are computed again.
+  /// All stages that have begun. The current stage is the last one, except while the lost outputs
+  /// of an earlier stage are being recomputed.
   private final List<StageRun> stages = new ArrayList<>();
 
   private FailureRule rule = FailureRule.ONE_MACHINE;
@@ -109,7 +109,7 @@ public final class JobRun {
     return more ? new Phase.Planning() : new Phase.Publishing(false);
   }
 
-  /// Whether the present stage is the one task that aggregates the states of the pieces.
+  /// Whether the current stage is a reduction: the single task that merges the partial results.
   public boolean reducing() {
     return combine instanceof Combine.Aggregate && stage.stage() > 0;
   }
@@ -233,7 +233,7 @@ public final class JobRun {
     revision++;
   }
 
-  /// A volunteer has finished a piece, which must be computed a second time.
+  /// Requeues a piece that a volunteer has finished, so that it is verified by computing it again.
   public void check(Piece piece) {
     stage.stopped(piece.task());
     if (phase instanceof Phase.Running) {
@@ -403,7 +403,7 @@ public final class JobRun {
     revision++;
   }
 
-  /// What to do in the catalog now.
+  /// Returns the next catalog operation that the job needs.
   public CatalogAction action(long now) {
     CatalogAction await = new CatalogAction.Await();
     if (!backoff.over(now)) {
@@ -475,12 +475,12 @@ public final class JobRun {
     return stage.result(task).isPresent() && unrecorded.expedite();
   }
 
-  /// What would be recorded if the node stopped now.
+  /// Returns the next batch of task results to record in the catalog.
   public List<TaskResult> batch() {
     return unrecorded.batch();
   }
 
-  /// The first `count` results of [#batch] are recorded.
+  /// Notes that the first `count` results of [#batch] have been recorded.
   public void recorded(int count, long now) {
     unrecorded.recorded(count, now);
     refusals = 0;

@@ -21,8 +21,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/// Builds the progress reports of jobs that aren't running here, and the messages that explain why
-/// a job ended.
+/// Builds the progress reports of jobs that aren't running on this balancer, and the error messages
+/// that explain why a job ended.
 public final class JobViews {
   /// The revision of every ended job. It is larger than any that a running job reaches, but still
   /// exact as a double for JSON clients.
@@ -131,8 +131,8 @@ public final class JobViews {
     return ErrorMessage.of(ErrorCode.JOB_FAILED, why).with(ErrorInfo.REASON, "invalid-outputs");
   }
 
-  /// Returns the failure of a job that was running when the node crashed. The task at fault is
-  /// unknown, so the failure covers the first range of input that isn't finished.
+  /// Returns the failure to record for a job that is suspected of crashing the node. The task at
+  /// fault is unknown, so the failure covers the first range of input that isn't finished.
   ///
   /// @param inputBytes the job's total input size
   public static TaskFailure suspect(

@@ -14,14 +14,18 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
-/// Preserves one job's count of worker crashes across a balancer takeover. If the job's history
-/// shows an attempt as running or blamed, but no worker holds it, the attempt is assumed to have
-/// crashed its worker, unless that worker has been running the whole time. Not thread-safe.
+/// Keeps counting the worker crashes that a job's tasks cause when a new balancer takes over. A
+/// task that crashes too many workers is given up ("set aside"). Not thread-safe.
+///
+/// If the job's saved history shows a task attempt as running or already blamed, but no worker
+/// holds it, the attempt is *blamed*: it is assumed to have crashed its worker. The blame is
+/// cleared if that worker has been running the whole time, or reports the attempt late.
 public final class MissingAttempts {
   /// How long a slow worker has to show that it still holds an attempt.
   public static final long GRACE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-  /// The attempts of stages that have not begun.
+  /// The attempts that the saved history shows as running or blamed, and whose stages haven't
+  /// resumed yet.
   private final List<TaskAttempt> running = new ArrayList<>();
 
   private record CrashedAttempt(TaskAttempt attempt, StageRun stage) {}
@@ -38,7 +42,8 @@ public final class MissingAttempts {
         .forEach(running::add);
   }
 
-  /// Returns the pieces that must be cut exactly as before, so that their blame still applies.
+  /// Returns the pieces of input whose boundaries must stay the same when the job resumes, so that
+  /// their crash counts still apply.
   public List<Piece> pieces() {
     return running.stream()
         .filter(one -> one.task().stage() == 0)
@@ -86,6 +91,8 @@ public final class MissingAttempts {
 
   /// Clears the blame for attempts whose workers didn't crash. An attempt is saved before it is
   /// sent, so the worker may never have received it.
+  ///
+  /// @param outlived whether an attempt's worker has been running since before the attempt started
   public void clearBlameIfOutlived(JobRun run, Predicate<TaskAttempt> outlived) {
     missing.values().stream()
         .map(CrashedAttempt::attempt)

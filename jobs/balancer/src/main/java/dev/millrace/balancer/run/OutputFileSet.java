@@ -28,8 +28,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /// Collects the output files of a job as its tasks finish, and checks that they can be published
-/// together: their names must be unique, and they must fit into one log entry. Not thread-safe. See
-/// decision 12.
+/// together: their names must be unique, and their list must fit into one entry of the catalog's
+/// log. Not thread-safe. See decision 12.
 public final class OutputFileSet {
   /// The maximum total size of all keys in UTF-8 bytes, which is half of the largest log entry.
   static final long KEY_BYTES = 8 * ByteUnits.MIB;
@@ -44,8 +44,8 @@ public final class OutputFileSet {
     this.prefix = prefix;
   }
 
-  /// Why the files can't be published together: two tasks wrote one of the same name, or there are
-  /// too many.
+  /// Returns the reason why the files can't be published together, if any: two tasks wrote a file
+  /// of the same name, or there are too many files.
   Optional<String> refusal() {
     return refusal;
   }
@@ -99,8 +99,8 @@ public final class OutputFileSet {
     return new ObjectKey(prefix + "/" + file.name());
   }
 
-  /// Whether a result's file table lists only files of its own task, and matches the result's
-  /// extents.
+  /// Validates a task result from a worker: its file table must list only files of that task, whose
+  /// sizes match the extents (chunk ranges) of the task's output.
   public static boolean fits(JobId job, TaskResult result) {
     List<TaskFile> files;
     try {

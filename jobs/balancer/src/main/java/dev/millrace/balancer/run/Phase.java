@@ -8,7 +8,8 @@ import java.util.Optional;
 sealed interface Phase {
   /// The tasks of the current stage are running.
   ///
-  /// @param setAside the error of the first task that was set aside, if any
+  /// @param setAside the error of the first task that ran out of tries and was left for the user to
+  ///   rerun, if any
   record Running(Optional<ErrorMessage> setAside) implements Phase {}
 
   /// A stage is complete, and it is not known yet what follows.

@@ -21,7 +21,8 @@ public record RetryHistory(
   public static final RetryHistory NONE =
       new RetryHistory(Try.FIRST, Cause.FIRST, 0, 0, 0, Set.of());
 
-  /// The id of a file has 8 bits for the try that wrote it.
+  /// The highest try number, because the id of an output file has only 8 bits for the try that
+  /// wrote it.
   private static final int HIGHEST_TRY = 255;
 
   public RetryHistory {

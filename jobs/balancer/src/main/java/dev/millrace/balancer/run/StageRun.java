@@ -23,7 +23,9 @@ import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/// The tasks of one stage of a job. See decision 9. Each task is in one of these states:
+/// Tracks the tasks of one stage of a job. Each task processes one piece of the stage's input, and
+/// a "pace" is a measured speed, used to estimate durations. See decision 9. Each task is in one of
+/// these states:
 ///
 /// ```
 ///             ┌──────── failed, and is tried again ───────┐
@@ -32,7 +34,8 @@ import org.jspecify.annotations.Nullable;
 ///                                    └────── failed ────► set aside
 /// ```
 ///
-/// A running task has one attempt or several. A finished task waits again when its output is lost.
+/// A running task may have several attempts at once. A finished task returns to waiting if its
+/// output is lost. A task that is set aside isn't retried.
 ///
 /// Not thread-safe. Times are nanoseconds of one monotonic clock.
 public final class StageRun {
@@ -43,7 +46,7 @@ public final class StageRun {
   /// How long a task may read nothing before it is reported as stalled.
   static final long STALL_NANOS = 60_000_000_000L;
 
-  /// What a piece is expected to take before anything is known.
+  /// The time that a piece is assumed to take when no speed has been measured.
   private static final long USUAL_PIECE_NANOS = 2_000_000_000L;
 
   private static final long BRIEF_NANOS = 5 * NANOS_PER_MILLI;
@@ -86,8 +89,9 @@ public final class StageRun {
   private long finishedBytes;
   private long bytesInOrder;
 
-  /// @param rest the pieces still to run
-  /// @param done what was finished already; together with `rest` the whole stage
+  /// @param rest the pieces that still have to run
+  /// @param done the results of the finished tasks. Together with `rest`, they make up the whole
+  ///   stage
   StageRun(int stage, List<Piece> rest, List<TaskResult> done) {
     this.stage = stage;
     this.results = new TaskResult[rest.size() + done.size()];
@@ -173,7 +177,7 @@ public final class StageRun {
     return Optional.empty();
   }
 
-  /// The pieces that wait, in the order of their bytes.
+  /// Returns the waiting pieces, in input order.
   public Collection<Piece> waiting() {
     return waiting.values();
   }
@@ -342,9 +346,9 @@ public final class StageRun {
     Check.that(bytes == 0 && waiting.lastKey() == results.length - 1, "cut to %s", pieces);
   }
 
-  /// The running task that has read nothing for the longest time, when that is too long. A task
-  /// with nothing left to read hasn't stalled: a command may compute for hours after reading its
-  /// input.
+  /// Returns the running task that has read nothing for longest, if that is at least `STALL_NANOS`.
+  /// A task with nothing left to read hasn't stalled: a command may compute for hours after reading
+  /// its input.
   Optional<Stall> stall(long now) {
     return running.entrySet().stream()
         .filter(task -> task.getValue().bytesRead < task.getValue().piece.lengthBytes())
@@ -356,7 +360,7 @@ public final class StageRun {
   /// @param nanos the time since the task last read anything
   record Stall(int task, long nanos) {}
 
-  /// Bytes that finished tasks and those that run have read.
+  /// Returns the input bytes that finished and running tasks have read.
   long bytesDone() {
     long bytes = finishedBytes;
     for (Running task : running.values()) {
@@ -392,7 +396,7 @@ public final class StageRun {
     return !paces.isEmpty();
   }
 
-  /// Whether a piece is known to take no longer than a few messages.
+  /// Whether a piece is expected to take under 5 ms, about as long as exchanging a few messages.
   public boolean isShortPiece(Piece piece) {
     return measured() && expectedNanos(piece) < BRIEF_NANOS;
   }

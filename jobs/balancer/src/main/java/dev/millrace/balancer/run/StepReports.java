@@ -15,12 +15,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/// Checks what a worker reports for a step, before the catalog is asked to publish it. Pure.
+/// Validates a worker's report of the files that a workflow step changed, before the catalog is
+/// asked to publish them. A step may change files only inside its writable binds, which are the
+/// stored folders and files that it mounts. Pure.
 public final class StepReports {
   private StepReports() {}
 
-  /// Returns why a result can't be accepted, phrased as the predicate of a sentence about the
-  /// result.
+  /// Returns why a result can't be accepted, worded to follow "the result", as in "has a damaged
+  /// report". Returns empty if it is valid.
   public static Optional<String> rejectionReason(
       JobId job, JobSpec spec, Step step, TaskResult result) {
     if (result.state().length() > StepReport.MAX_BYTES) {

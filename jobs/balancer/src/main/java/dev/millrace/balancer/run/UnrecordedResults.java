@@ -86,7 +86,7 @@ public final class UnrecordedResults {
     sinceNanos = now;
   }
 
-  /// Forgets the waiting results. What their tasks wrote is swept later.
+  /// Discards the waiting results. The chunks that their tasks wrote are garbage-collected later.
   void drop() {
     results.clear();
     dropped = true;

@@ -25,17 +25,19 @@ import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
-/// Tracks the attempts that workers are running, and updates their tasks when they end. See
-/// decision 33.
+/// Tracks the *attempts* (executions of a task on a worker) that are in progress, and updates their
+/// tasks when they end. It is part of the job scheduler's state, and controls workers by emitting
+/// [WorkerDirective]s. See decision 33.
 ///
 /// A task can have several attempts at once. The first valid result wins, and only that result is
-/// sent to the catalog. The other attempts are discarded, but keep their places until their workers
-/// report that they have ended. A task fails when its last attempt fails.
+/// sent to the catalog. The other attempts are discarded, but still count towards their workers'
+/// limits on started tasks (*places*) until the workers report that they have ended. A task fails
+/// when its last attempt fails.
 ///
 /// Not thread-safe. Times are nanoseconds of one monotonic clock.
 final class AttemptTable {
-  /// A worker is suspected only after being silent for longer than this, so a younger attempt can't
-  /// have caused the silence.
+  /// A worker is suspected of having failed only after it has been silent for longer than this. An
+  /// attempt that started more recently therefore can't be blamed for the silence.
   static final long SILENCE_NANOS = 500_000_000L;
 
   private final Map<AttemptId, LiveAttempt> attempts = new LinkedHashMap<>();
@@ -195,7 +197,8 @@ final class AttemptTable {
     return Optional.of(attempt.live);
   }
 
-  /// Returns the result if it has won.
+  /// Handles a finished attempt. Returns its result if the result is accepted, or empty if it is
+  /// invalid or must first be confirmed by a second computation.
   private Optional<TaskResult> finish(LiveAttempt attempt, TaskResult result, long now) {
     LiveJob live = attempt.live;
     Optional<String> flaw = attempt.rejectionReason(result);

@@ -5,18 +5,21 @@ import dev.millrace.model.cluster.Problem;
 import java.time.Duration;
 import java.util.Optional;
 
-/// The tasks that a worker has lost since it last ran one to its end. Not thread-safe.
+/// Counts the tasks that a worker has lost (failed for reasons unrelated to the program) since it
+/// last ran one to completion, so that the health check can report a faulty worker. Not
+/// thread-safe.
 ///
 /// One failover can cost a worker all its running tasks, so these count as a single *round*. A new
 /// round begins with the loss of a task that was started after the previous round began.
 final class ConsecutiveTaskLosses {
   private static final int REPORTED_ROUNDS = 3;
 
-  /// A shorter streak is only a reminder, because a failover or one unreadable input can explain
-  /// it.
+  /// A streak that is shorter than this is reported as a reminder instead of making the cluster
+  /// unhealthy, because a failover or one unreadable input can explain it.
   static final Duration UNHEALTHY_AFTER = Duration.ofSeconds(20);
 
-  /// A report expires, because an idle worker can't show that it has recovered.
+  /// A streak stops being reported after this time, because an idle worker can't show that it has
+  /// recovered.
   static final Duration REPORTED_FOR = Duration.ofHours(1);
 
   private static final int MAX_ERROR_CHARS = 400;

@@ -39,7 +39,8 @@ record FairShare(WorkerLoad worker, int allSlots, long now) {
       Comparator.<LiveJob>comparingInt(live -> (live.run.stage().runningTasks() + 1) * weight(live))
           .thenComparing(live -> live.run.job().id());
 
-  /// How much a running task counts for its job's share. Each step of priority makes it a quarter.
+  /// Returns the weight of each running task in a job's score. Each higher priority level divides
+  /// it by four.
   private static int weight(LiveJob live) {
     return switch (live.run.job().spec().options().priority()) {
       case HIGH -> 1;
@@ -48,11 +49,10 @@ record FairShare(WorkerLoad worker, int allSlots, long now) {
     };
   }
 
-  /// Chooses the piece that gets the worker's next place, or returns empty if no job may start one
-  /// now.
+  /// Chooses the task that the worker starts next, or returns empty if no job may start one now.
   ///
   /// @param jobs the jobs in the order in which they started
-  /// @param piece returns the piece that a job would start on this worker
+  /// @param piece returns the task that a given job would start on this worker
   <T> Optional<T> next(SequencedCollection<LiveJob> jobs, Function<LiveJob, Optional<T>> piece) {
     Optional<T> next = Optional.empty();
     if (!worker.placeFree()) {

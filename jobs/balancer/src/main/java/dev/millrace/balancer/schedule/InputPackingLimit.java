@@ -5,14 +5,15 @@ import dev.millrace.balancer.plan.PieceCutter;
 import dev.millrace.model.Program;
 import dev.millrace.plugin.Split;
 
-/// How many small inputs may share a piece. Pure.
+/// Decides how many small input files may be packed into one piece, which is the input of one task.
+/// Pure.
 ///
-/// A command over whole inputs starts once for each input, whatever its size. So bytes say little
-/// about its cost, and packing saves little. An input with a piece of its own can run on any slot,
-/// and fails alone.
+/// A shell command over whole files starts a process for each file, whatever its size, so packing
+/// saves little. Such files get a piece each where possible, which lets each run on any slot and
+/// fail on its own.
 final class InputPackingLimit {
-  /// A job of commands has about this many pieces at most, because each piece costs a row and a
-  /// sync.
+  /// The approximate maximum number of pieces in a shell command's job, because each piece costs a
+  /// catalog row and a disk sync.
   static final int COMMAND_PIECES = 4096;
 
   private InputPackingLimit() {}

@@ -7,8 +7,8 @@ import dev.millrace.model.WithFiles;
 import java.util.Collection;
 import java.util.List;
 
-/// Limits how much work a balancer can have in progress at once, because all of it is held on the
-/// heap.
+/// Limits how much work the balancer (job scheduler) can have in progress at once, because all of
+/// it is held on the heap.
 final class JobCapacity {
   static final int MAX_JOBS = 10_000;
 
@@ -22,8 +22,8 @@ final class JobCapacity {
   /// The limit on the total size of all input names and labels.
   static final long NAME_BYTES = 24 * ByteUnits.MIB;
 
-  /// The limit on the text of programs that have many `--with` files. They have a separate budget,
-  /// so that a few of them can't lock out all other jobs.
+  /// The limit on the text of programs that mount many extra files with `--with`. These programs
+  /// have a separate budget, so that a few of them can't lock out all other jobs.
   static final long FILE_LIST_BYTES = 8 * ByteUnits.MIB;
 
   private JobCapacity() {}

@@ -45,8 +45,12 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Performs one job's catalog operations on a dedicated thread: it records results, plans stages,
-/// and publishes or ends the job.
+/// Performs one job's catalog operations on a dedicated thread. It repeatedly asks the job's state
+/// machine for the next [CatalogAction]: to record task results, plan the next stage, publish the
+/// result, or end the job.
+///
+/// A job runs in one or more *stages*. The first has a task for each piece of the input, and later
+/// ones combine the earlier results.
 final class JobDriver implements Runnable {
   private static final Logger LOG = LoggerFactory.getLogger(JobDriver.class);
 
@@ -65,8 +69,8 @@ final class JobDriver implements Runnable {
   /// The current stage, or empty during the first stage.
   private Optional<Stage> stage = Optional.empty();
 
-  /// Whether the job's overwrite policy, or a step's quota, has kept it from publishing. It then
-  /// fails, but keeps its finished tasks so that a retry can publish them.
+  /// Whether publishing was refused by the job's overwrite policy or, for a workflow step, by a
+  /// quota. The job then fails, but keeps its finished tasks so that a retry can publish them.
   private boolean outputConflict;
 
   JobDriver(LiveJobs jobs, LiveJob live, Catalog catalog) {
@@ -194,7 +198,7 @@ final class JobDriver implements Runnable {
       whilePlanning((run, now) -> run.planFailed(bug, now));
       return;
     }
-    stage = next.or(() -> stage); // The last stage completes again after a lost output.
+    stage = next.or(() -> stage); // The last stage may complete twice, if an output was lost.
     whilePlanning((run, now) ->
         next.ifPresentOrElse(further -> live.begin(further, duty.results()), run::planned));
   }
@@ -312,7 +316,8 @@ final class JobDriver implements Runnable {
         });
   }
 
-  /// Fetches the note that the catalog adds when a job replaces a file that had changed.
+  /// Returns the job with the note that the catalog adds when a job replaces a file that had
+  /// changed.
   private Job withStoredNotes(Job job) {
     if (job.spec().options().overwrite().isEmpty() || job.spec().options().protectsFiles()) {
       return job;
@@ -405,7 +410,7 @@ final class JobDriver implements Runnable {
   /// Stores the first stage's output separately from the result, unless it is too large.
   private Optional<AnswerParts> keepApart(CatalogAction.Publish duty, AnswerParts parts) {
     long sizeBytes = duty.pieces().stream().mapToLong(piece -> piece.output().sizeBytes()).sum();
-    // The size of a row says nothing about what it costs to compute.
+    // Always keep the output of a job over rows, because a row's size says nothing about its cost.
     boolean rows = duty.job().spec().program().settings().rows();
     if (!rows && sizeBytes > live.layout.totalBytes() / KEPT_SHARE) {
       return Optional.empty();
@@ -416,7 +421,7 @@ final class JobDriver implements Runnable {
           new AnswerParts(parts.kin(), parts.groups(), Optional.of(ObjectRef.of(version))));
     } catch (MillraceException e) {
       LOG.warn("event=pieces-not-kept job={} reason=\"{}\"", id, e.getMessage());
-      return Optional.empty(); // later jobs just recompute more
+      return Optional.empty(); // Later jobs will just recompute more.
     }
   }
 
@@ -445,13 +450,14 @@ final class JobDriver implements Runnable {
             .flatMap(piece -> live.layout.segments(piece).stream())
             .map(Segment::label)
             .collect(Collectors.toSet());
-    // Only the stored job has the cutoff of its overwrite policy.
+    // Use the stored job's options, because only they include the overwrite policy's cutoff.
     JobSpec spec = live.admitted.spec().with(live.job.spec().options());
     return jobs.outputs().storeFinished(id, spec, labels, OutputFileSet.of(live.job, finished));
   }
 
-  /// Lists the inputs of failed tasks that had several, such as an empty file and the file after
-  /// it. The job's failure mentions only the input that is to blame, but none has a new output.
+  /// Returns a note for the failure message that lists the inputs which shared a failed task, such
+  /// as an empty file and the file after it. The failure itself mentions only the input that caused
+  /// it, but none of these inputs gets a new output.
   private String sharedTaskNote(List<TaskFailure> failures, List<TaskResult> finished) {
     Set<Integer> succeeded = finished.stream().map(TaskResult::task).collect(Collectors.toSet());
     InputLayout groups = live.layout.groups();
@@ -507,7 +513,8 @@ final class JobDriver implements Runnable {
     }
   }
 
-  /// Records what is finished for the next start, if the catalog still takes it.
+  /// At shutdown, tries to save the finished tasks that aren't recorded yet, so that they needn't
+  /// run again.
   private void recordAtClose() {
     List<TaskResult> results = jobs.unrecorded(live);
     if (results.isEmpty()) {

@@ -39,9 +39,13 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/// The scheduler's state: the unfinished jobs and the workers. It decides which task runs where,
-/// and reacts when workers report, join or leave. It receives events and emits [WorkerDirective]s.
-/// After any event, [#place] starts the tasks that can start.
+/// The state of the job scheduler (the *balancer*): the unfinished jobs and the workers. It decides
+/// which task runs where, and reacts when workers report, join or leave. It receives events and
+/// emits [WorkerDirective]s. After any event, [#place] starts the tasks that can start.
+///
+/// A *piece* is the part of a job's input that one task processes, and an *attempt* is one
+/// execution of a task. After a takeover, workers may still hold attempts from an earlier balancer.
+/// These *inherited* attempts are adopted if they are still useful.
 ///
 /// Not thread-safe. Times are nanoseconds of one monotonic clock.
 final class JobTable {
@@ -167,7 +171,8 @@ final class JobTable {
         : progress;
   }
 
-  /// Handles a worker that has joined or returned, or whose offer has changed.
+  /// Handles a worker that has joined or returned, or whose offer (the slots and resources that it
+  /// provides) has changed.
   ///
   /// @param held the attempts that the worker already had when it joined or returned
   void offered(WorkerOffer offer, List<HeldAttempt> held, long now) {
@@ -214,7 +219,8 @@ final class JobTable {
         clustered() && FailureRule.inCluster(admitted).unconfined() ? earlier : JobHistory.NONE);
   }
 
-  /// The pieces of a job that earlier balancers have begun, the best first.
+  /// Returns the pieces of a job that earlier balancers started, in order of preference. Those that
+  /// workers still hold come first.
   List<Piece> inherited(JobId job, MissingAttempts missing) {
     return Stream.concat(inherited.pieces(job).stream(), missing.pieces().stream()).toList();
   }
@@ -387,7 +393,8 @@ final class JobTable {
     return results;
   }
 
-  /// Repeats the unchecked pieces of volunteers that were suspended or revoked.
+  /// Recomputes the unchecked pieces that came from volunteers who have since been suspended or
+  /// revoked.
   private void repeatDistrustedPieces(LiveJob live, long now) {
     boolean reducing = live.run.reducing();
     if (live.run.withdraw(trust::distrusts)) {
@@ -400,7 +407,7 @@ final class JobTable {
     }
   }
 
-  /// What a job needs done in the catalog now.
+  /// Returns the next catalog operation that a job needs.
   CatalogAction action(LiveJob live, long now) {
     return live.outputInDoubt(pool, now) ? new CatalogAction.Await() : live.run.action(now);
   }

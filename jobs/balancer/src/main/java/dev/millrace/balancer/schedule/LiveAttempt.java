@@ -15,7 +15,8 @@ import dev.millrace.program.Combine;
 import dev.millrace.program.Piece;
 import java.util.Optional;
 
-/// An attempt that its worker hasn't yet reported as ended. Only the [AttemptTable] modifies it.
+/// The scheduler's record of one *attempt* (an execution of a task on a worker), kept until the
+/// worker reports that the attempt has ended. Only the [AttemptTable] modifies it.
 final class LiveAttempt {
   final AttemptId id;
   final LiveJob live;
@@ -27,11 +28,12 @@ final class LiveAttempt {
   /// When the attempt's order was sent, or when it was created if it hasn't been sent yet.
   long startedNanos;
 
-  /// Which of the task's tries it is.
+  /// The number of this try among the task's tries.
   final int tried;
 
-  /// Whether the task will be set aside if this worker dies too. A worker runs only one such
-  /// attempt at a time, so that a task isn't blamed for running beside the real culprit.
+  /// Whether workers have already died while running this task, and one more death will make the
+  /// task fail. A worker runs only one such attempt at a time, so that a task isn't blamed for
+  /// running beside the real culprit.
   final boolean onTrial;
 
   /// The resources that the worker reserves for the attempt, if it runs a command.
@@ -44,7 +46,7 @@ final class LiveAttempt {
   /// Whether the worker has reported that the attempt is waiting for memory or cores.
   boolean waitsForRoom;
 
-  /// Whether the attempt has not left its slot.
+  /// Whether the attempt still counts towards its worker's limit on started tasks.
   boolean inPlace = true;
 
   /// Whether the task still needs this attempt's result.
@@ -53,7 +55,8 @@ final class LiveAttempt {
   /// Whether the attempt was asked to stop.
   boolean cancelled;
 
-  /// Whether the attempt was computing when its worker fell silent.
+  /// Whether the attempt was computing when its worker stopped responding, and so may have caused
+  /// that.
   boolean blamed;
 
   LiveAttempt(AttemptId id, TaskPlacement.Choice choice, long now) {

@@ -40,7 +40,11 @@ import java.util.Set;
 import java.util.concurrent.locks.Condition;
 import java.util.stream.Collectors;
 
-/// A job that is running on this balancer. Its mutable state is part of the [JobTable].
+/// The in-memory state of a job that is running on this balancer (job scheduler). Its mutable
+/// fields are guarded together with the [JobTable].
+///
+/// A job runs in *stages*. The first has one task for each *piece* of the input, and later ones
+/// combine the earlier results. An *attempt* is one execution of a task on a worker.
 final class LiveJob {
   /// The job as it was when it began to run here.
   final Job job;
@@ -76,23 +80,26 @@ final class LiveJob {
   /// The live attempts of the current stage's running tasks, by task number.
   final Map<Integer, List<LiveAttempt>> attempts = new HashMap<>();
 
-  /// The results that workers must still keep, in the order in which they are recorded.
+  /// The accepted results that workers must keep until they are recorded in the catalog, in
+  /// recording order.
   final Deque<AcceptedAttempt> unreleased = new ArrayDeque<>();
 
   /// Orders that are held back until their attempts are saved in the catalog.
   final Map<AttemptId, WorkerDirective.Start> unsent = new LinkedHashMap<>();
 
-  /// This is set before the job is added to the table.
+  /// The attempts that earlier balancers left unfinished. This is set before the job is added to
+  /// the table.
   MissingAttempts missing = new MissingAttempts(JobHistory.NONE);
 
-  /// This is set when the job is added to the table.
+  /// Tracks the verification of results from volunteers. This is set when the job is added to the
+  /// table.
   VolunteerResultVerifier verifier =
       new VolunteerResultVerifier(VolunteerUse.NONE, new VolunteerTrust(() -> 0));
 
-  /// The most attempts that all jobs of its owner may run at once.
+  /// The maximum number of attempts that all jobs of this job's owner may run at once.
   Optional<Integer> ownerSlots = Optional.empty();
 
-  /// The workers that have had an attempt.
+  /// The workers that have run an attempt of this job.
   final Set<NodeId> workers = new HashSet<>();
 
   /// An attempt whose result was accepted.
@@ -151,7 +158,8 @@ final class LiveJob {
     return program.options().volunteers().wanted();
   }
 
-  /// The workers that may get a piece of the present stage.
+  /// Returns those of the given workers that may run this piece in the current stage. Only jobs
+  /// that use volunteers have restrictions.
   List<WorkerLoad> admitted(Piece piece, List<WorkerLoad> among) {
     TaskId task = new TaskId(run.stage().stage(), piece.task());
     return usesVolunteers()
@@ -173,8 +181,8 @@ final class LiveJob {
     return run.stage().stage() == 0 ? locality.holders(piece) : Set.of();
   }
 
-  /// How many more workers may die running a task before it is set aside. Workers that are running
-  /// it now count as dead, unless they were already silent when they received it.
+  /// Returns how many more workers may die while running a task before the task is failed. Workers
+  /// that are running it now count as dead, unless they were already silent when they received it.
   int deathsLeft(int task) {
     int left = run.rule().deaths() - run.stage().history(task).deaths();
     for (LiveAttempt attempt : attemptsOf(task)) {

@@ -51,9 +51,9 @@ import java.util.function.ObjLongConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Runs this balancer's jobs, by adding locking, waiting and threads to [JobTable]. Each job has
-/// one virtual thread for its catalog operations ([JobDriver]), and its tasks run on the workers.
-/// Thread-safe. See decision 34.
+/// The thread-safe front end of the job scheduler (balancer). It adds locking, waiting and threads
+/// to [JobTable]. Each job has one virtual thread for its catalog operations ([JobDriver]), and its
+/// tasks run on the workers. See decision 34.
 public final class LiveJobs implements AutoCloseable {
   private static final long CANCEL_WAIT_NANOS = 10_000_000_000L;
 
@@ -190,7 +190,7 @@ public final class LiveJobs implements AutoCloseable {
     return volunteers;
   }
 
-  /// Decides what the workers are to do now.
+  /// Starts any tasks for which the workers now have capacity.
   private void decide(JobTable jobs) {
     jobs.place(clock.nanoTime());
   }
@@ -392,7 +392,7 @@ public final class LiveJobs implements AutoCloseable {
         long left = atMost.toNanos();
         while (run.revision() <= revision && !run.ended() && left > 0) {
           if (epoch > 0) {
-            requireOpen(jobs); // the next balancer knows more
+            requireOpen(jobs); // ask the next balancer instead
           }
           left = awaitChange(live.get(), left);
         }
@@ -559,7 +559,7 @@ public final class LiveJobs implements AutoCloseable {
         jobs -> jobs.find(id).map(live -> live.run.attempts().page(from, clock.nanoTime())));
   }
 
-  /// In a cluster, adds the recorded work of the nodes to a job that does not run here.
+  /// In a cluster, adds the recorded per-node statistics to a job that isn't running here.
   public JobProgress withSpread(JobProgress recorded) {
     if (epoch == 0) {
       return recorded;

@@ -21,14 +21,15 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/// Which nodes hold the pieces of one job's input. Not thread-safe.
+/// Determines which nodes store each *piece* of a job's input (the part that one task processes),
+/// so that tasks can run near their data. Not thread-safe.
 final class Locality {
   /// A range of consecutive input bytes that is stored in one volume.
   private record Stretch(long offset, long end, VolumeId volume) {}
 
   private final NavigableMap<Long, Stretch> stretches = new TreeMap<>();
 
-  /// The lengths of the chunks of each stretch, by its offset.
+  /// The chunk lengths of each `Stretch`, keyed by its offset.
   private final Map<Long, List<Integer>> chunks = new HashMap<>();
 
   private final Map<Piece, Set<NodeId>> holders = new HashMap<>();
@@ -74,7 +75,7 @@ final class Locality {
     holders.clear();
   }
 
-  /// The nodes that hold more than half of a piece.
+  /// Returns the nodes that store more than half of a piece's bytes.
   Set<NodeId> holders(Piece piece) {
     return stretches.isEmpty() ? Set.of() : holders.computeIfAbsent(piece, this::find);
   }

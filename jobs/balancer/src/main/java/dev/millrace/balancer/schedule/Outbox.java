@@ -4,9 +4,9 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.locks.ReentrantLock;
 
-/// Queues the messages to workers. Messages are created under the balancer's lock and sent outside
-/// it in the same order, so a worker always hears of an attempt before it is asked to stop it.
-/// Thread-safe.
+/// Queues the balancer's messages to workers. Messages are created under the balancer's lock and
+/// sent outside it in the same order, so a worker is always told to start a task attempt before it
+/// is asked to stop it. Thread-safe.
 final class Outbox {
   private final Queue<Runnable> messages = new ConcurrentLinkedQueue<>();
   private final ReentrantLock sending = new ReentrantLock();

@@ -4,17 +4,19 @@ import dev.millrace.model.JobOwner;
 import dev.millrace.model.JobSpec;
 import dev.millrace.model.Program;
 
-/// A program together with the account that runs it. Costs are learned separately for each account,
-/// because otherwise a job's piece sizes and estimate would reveal that someone else has run the
+/// A program together with the account that runs it. The balancer learns how fast each program runs
+/// (its costs), to size tasks and estimate durations. It does so separately for each account,
+/// because otherwise a job's task sizes and estimate would reveal that someone else has run the
 /// same program.
 ///
-/// @param owner the account's id, or empty for the home's administrator token
+/// @param owner the account's id, or empty for a job submitted with the data directory's
+///   administrator token
 public record OwnedProgram(String owner, Program program) {
   public static OwnedProgram of(JobSpec spec) {
     return new OwnedProgram(spec.owner().map(JobOwner::id).orElse(""), spec.program());
   }
 
-  /// The name under which its costs are kept.
+  /// Returns the key under which the learned costs are stored.
   String costName() {
     return owner + "/" + program.displayName();
   }

@@ -14,8 +14,9 @@ import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Synchronizes a [VolunteerTrust] with the catalog while jobs with volunteers are running.
-/// Thread-safe.
+/// Keeps the balancer's view of volunteer PCs' reputations ([VolunteerTrust]) in sync with the
+/// catalog while jobs with volunteers are running. It saves new verdicts on their results, and
+/// reloads the reputations. Thread-safe.
 public final class ReputationSync {
   private static final Logger LOG = LoggerFactory.getLogger(ReputationSync.class);
   private static final long FRESH_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -45,7 +46,7 @@ public final class ReputationSync {
     return ledger;
   }
 
-  /// Calls [#refresh] about once a second.
+  /// Calls [#refresh] if at least a second has passed since the last one.
   void refreshIfDue() {
     if (clock.nanoTime() - askedNanos >= FRESH_NANOS) {
       refresh();

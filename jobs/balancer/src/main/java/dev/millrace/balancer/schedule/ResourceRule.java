@@ -6,17 +6,17 @@ import dev.millrace.model.task.Resources;
 import java.util.List;
 import java.util.Optional;
 
-/// Decides which workers have enough free memory and cores for a command. Pure.
+/// Decides which workers have enough free memory and cores for a task of a shell command. Pure.
 ///
-/// The workers enforce the reservations, because only they know all the commands on their machine.
-/// This rule predicts their decisions, so that tasks go where they can start. If no worker has
-/// enough free resources, each accepts one task that waits there. That task keeps later ones from
-/// taking resources as they become free, and the worker's other places stay open for work that can
-/// run.
+/// Each such task reserves its resources with a `ResourceClaim`. The workers enforce the
+/// reservations, because only they know all the commands on their machine. This rule predicts their
+/// decisions, so that tasks go where they can start. If no worker has enough free resources, each
+/// accepts one task that waits there. That task keeps later ones from taking resources as they
+/// become free, while the worker can still accept other work that can run.
 final class ResourceRule {
   private ResourceRule() {}
 
-  /// The workers that may get a task of this job now.
+  /// Returns the workers that may be given a task of this job now.
   static List<WorkerLoad> eligible(LiveJob live, List<WorkerLoad> workers) {
     if (!live.runsCommands()) {
       return workers;
@@ -41,7 +41,8 @@ final class ResourceRule {
         && worker.claims().stream().allMatch(ResourceClaim::granted);
   }
 
-  /// Says why a job waits, if the commands of other jobs are the reason.
+  /// Returns a message for the user if the job is waiting because other jobs' commands hold the
+  /// memory or cores that it needs.
   static Optional<String> waitReason(LiveJob live, WorkerPool pool) {
     List<LiveAttempt> attempts = live.allAttempts();
     boolean waits =

@@ -28,13 +28,14 @@ import java.util.Optional;
 final class ResultAssembler {
   private ResultAssembler() {}
 
-  /// Returns the write order for one piece of the job's result.
+  /// Returns the `VersionWriteSpec` that tells a worker where to store one piece of the job's
+  /// result, and with which key.
   static VersionWriteSpec orderOf(Job job, int piece, boolean whole) {
     return order(job, JobVersions.resultVersionId(job.id()), piece, whole);
   }
 
-  /// Returns the write order for intermediate output that the next stage reads. All tasks of a
-  /// stage write to one version that has no final piece, so `catalog rebuild` treats it as
+  /// Returns the `VersionWriteSpec` for intermediate output that the next stage reads. All tasks of
+  /// a stage write to one version that has no final piece, so `catalog rebuild` treats it as
   /// unfinished.
   static VersionWriteSpec orderOfStage(Job job, TaskId task) {
     return order(job, JobVersions.ofStage(job.id(), task.stage()), task.task(), false);

@@ -32,7 +32,8 @@ public final class ResultFinder {
     this.catalog = catalog;
   }
 
-  /// Implements `Balancer.answer`.
+  /// Implements `Balancer.answer`. Returns the whole result if the job has ended. Otherwise waits
+  /// briefly, and returns the outputs that are ready from task number `task` on.
   public ResultUpdate next(JobId id, int task) {
     Optional<LiveJob> found = jobs.find(id);
     if (found.isEmpty()) {
@@ -44,7 +45,7 @@ public final class ResultFinder {
           // A volunteer's piece may still be replaced until the job ends.
           case Combine.ConcatenateInOrder _ -> live.usesVolunteers() ? Integer.MAX_VALUE : task;
           case Combine.Aggregate _, Combine.Stages _ ->
-              Integer.MAX_VALUE; // only its end is awaited
+              Integer.MAX_VALUE; // can't be streamed, so only wait for the end
           case Combine.Files _ -> throw files(live.job);
         };
     List<Stored> pieces =

@@ -46,7 +46,7 @@ final class RunningTaskQuery {
     }
   }
 
-  /// Asks all workers, for a job that the scheduler has already forgotten.
+  /// Creates a query that asks all workers, for a job that the scheduler no longer tracks.
   RunningTaskQuery(JobId job, Map<NodeId, Worker> workers) {
     this.job = job;
     workers.forEach((node, worker) -> targets.put(node, new Target(worker, false, List.of())));
@@ -66,7 +66,7 @@ final class RunningTaskQuery {
         TaskLog.EMPTY);
   }
 
-  /// Returns the tasks in order.
+  /// Asks the workers in parallel, and returns their running tasks, ordered by task and attempt.
   List<RunningTask> run(LogRequest logs) {
     int tasks =
         targets.values().stream().mapToInt(target -> Math.max(1, target.known().size())).sum();
@@ -91,7 +91,7 @@ final class RunningTaskQuery {
     try {
       return target.suspect() ? target.known() : target.worker().running(job, logs);
     } catch (MillraceException _) {
-      return target.known(); // It is unreachable, or runs an older release.
+      return target.known(); // The worker is unreachable, or runs an older release.
     }
   }
 }

@@ -6,8 +6,9 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/// Determines which jobs can't start a task right now because their owner is using all of the
-/// account's slots.
+/// Determines which jobs can't start a task right now because their owner has reached the account's
+/// quota of task slots. Counts are cached, so an instance is valid only while no task starts or
+/// ends.
 final class SlotLimits {
   private final Collection<LiveJob> jobs;
 
@@ -23,7 +24,7 @@ final class SlotLimits {
         && running.computeIfAbsent(owner(live), this::count) >= live.ownerSlots.get();
   }
 
-  /// Says why a job waits, if the limit of its account is the reason.
+  /// Returns a message for the user if the job is waiting because of its account's slot quota.
   Optional<String> waitReason(LiveJob live) {
     return reached(live) && live.allAttempts().isEmpty() && live.run.stage().waitingTasks() > 0
         ? Optional.of("the account's other jobs are using all of its task slots")

@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// Reads how many slots the owner of a job may use, at most once per second. Thread-safe.
+/// Looks up the quota on task slots of a job's owner, and caches it for a second. Thread-safe.
 final class SlotQuotaCache {
   private static final long FRESH_NANOS = 1_000_000_000L;
 
@@ -26,7 +26,7 @@ final class SlotQuotaCache {
   }
 
   /// Returns the slot limit of a job's account, if it has one. While the catalog is unreachable,
-  /// the last known value is used.
+  /// the last known value is used, or 1 if there is none.
   Optional<Integer> of(Job job) {
     return job.spec()
         .owner()

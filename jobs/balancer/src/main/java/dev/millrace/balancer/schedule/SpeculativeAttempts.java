@@ -10,17 +10,22 @@ import java.util.stream.Stream;
 
 /// Decides which running tasks get an additional (speculative) attempt on another worker. Pure.
 ///
-/// - If all workers running a task are suspect, the task gets another attempt immediately, even if
-///   that attempt has to share a slot.
-/// - A straggler gets another attempt if its job has no waiting piece and a slot is free. A
+/// - If all workers running a task are suspect (not responding), the task gets another attempt
+///   immediately, even if that attempt has to share a slot.
+///
+/// - A straggler gets another attempt if its job has no waiting task and a slot is free. A
 ///   straggler has run for [#STRAGGLER_NANOS], and twice as long as the median of its stage. These
 ///   attempts use at most a tenth of all slots, or one slot.
+///
 /// - An attempt that is only storing its output isn't a straggler. Its transfers time out if they
 ///   make no progress, and a second attempt would send the same bytes over the same network links.
+///
 /// - While no median is known, a volunteer's attempt becomes a straggler after [#VOLUNTEER_NANOS].
+///
 /// - An attempt that is waiting for memory or cores also counts as a straggler, because another
 ///   worker may have them.
-/// - A step that has started is never a straggler, because it should run only once.
+///
+/// - A workflow step that has started is never a straggler, because it should run only once.
 final class SpeculativeAttempts {
   static final long STRAGGLER_NANOS = TimeUnit.SECONDS.toNanos(3);
   static final long VOLUNTEER_NANOS = TimeUnit.SECONDS.toNanos(10);

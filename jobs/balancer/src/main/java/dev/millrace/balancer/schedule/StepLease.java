@@ -5,10 +5,13 @@ import dev.millrace.model.Step;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
-/// Detects that no client is waiting for a step any more, for example because the client's PC has
-/// crashed. A lease exists only in memory, so a new balancer restarts it. Not thread-safe.
+/// Detects that no client is waiting any more for a workflow step (a job that runs one command for
+/// a workflow engine), for example because the client's PC has crashed. Each wait for the job
+/// renews the lease, and the step is stopped when it expires. A lease exists only in memory, so a
+/// new balancer restarts it. Not thread-safe.
 final class StepLease {
-  /// A caller in the server's own process may ask to wait almost for ever.
+  /// Caps the wait to avoid overflow, because a caller in the server's own process may ask to wait
+  /// almost forever.
   private static final Duration MAX_WAIT = Duration.ofDays(365);
 
   private final int seconds;
@@ -28,7 +31,7 @@ final class StepLease {
     }
   }
 
-  /// A job without a lease never expires.
+  /// Whether the lease has run out. A job without a lease never expires.
   boolean expired(long nowNanos) {
     return seconds > 0 && nowNanos - expiryNanos > 0;
   }

@@ -4,16 +4,19 @@ import dev.millrace.model.JobSpec;
 import dev.millrace.model.Program;
 import dev.millrace.model.TaskLimits;
 
-/// Limits how much one task may write, so that a small input can't fill the disks. Commands have
-/// the same limit in their sandbox, and a command that hits it is retried with a higher one. An
-/// instruction writes the same output every time.
+/// Limits how much one task of a built-in or plug-in instruction may write, so that a small input
+/// can't fill the disks. Shell commands aren't limited here, because their sandbox enforces the
+/// limit, and a command that hits it is retried with a higher one. An instruction writes the same
+/// output every time.
 final class TaskOutputLimit {
-  /// Unless another limit was requested, a task may write at least this many times as much as it
-  /// reads. Well-compressed text can expand fiftyfold.
+  /// Unless the user set an output limit, a task may write the default limit or this multiple of
+  /// its input, whichever is more. Well-compressed text can expand fiftyfold.
   private static final long USUAL_FACTOR = 100;
 
   private TaskOutputLimit() {}
 
+  /// Returns the most bytes that one task of the job may write.
+  ///
   /// @param readBytes the bytes that the task reads. For a later stage, pass the total of all its
   ///   tasks, because one task may write most of the output
   static long of(JobSpec spec, long readBytes) {

@@ -14,8 +14,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/// Decides which piece of one job a worker gets. It has no threads or clock, and is not
-/// thread-safe.
+/// Decides which piece of one job's input a worker gets as its next task. It has no threads or
+/// clock, and is not thread-safe.
 ///
 /// A worker gets the first waiting piece whose input it stores, or whose input no eligible worker
 /// stores. If there is no such piece, it waits briefly in case a worker that stores the input
@@ -26,8 +26,8 @@ import java.util.Set;
 /// job avoids a worker for a while after an attempt was lost there, because a worker with a full
 /// disk fails fast and would otherwise be offered every piece.
 final class TaskPlacement {
-  /// How many waiting pieces are searched. This spans several 64 MiB runs, even with the smallest
-  /// pieces.
+  /// How many waiting pieces are searched for a local one. Even with the smallest pieces, this
+  /// covers several 64 MiB sections of the input.
   static final int LOOK_AHEAD = 256;
 
   /// The longest wait for a slot on a worker that stores the piece.
@@ -36,7 +36,7 @@ final class TaskPlacement {
   /// How long a job avoids a worker.
   static final long AVOID_NANOS = 2_000_000_000L;
 
-  /// The wait is at most the expected time of the piece, divided by this.
+  /// The wait for a local slot is also limited to the piece's expected duration divided by this.
   private static final int WAITS_PER_PIECE = 10;
 
   /// A decision to start an attempt of a piece on a worker.
@@ -56,7 +56,7 @@ final class TaskPlacement {
     this.live = live;
   }
 
-  /// Chooses the waiting piece that a worker with a free place should start now. The worker's
+  /// Chooses the waiting piece that a worker with spare capacity should start now. The worker's
   /// locality wait begins with the first call that finds only remote pieces.
   Optional<Choice> choose(WorkerLoad worker, WorkerPool pool, long now) {
     if (live.run.next(now).isEmpty() || !worker.offer.canRun(live.program)) {
@@ -66,7 +66,8 @@ final class TaskPlacement {
     List<WorkerLoad> capable = pool.capable(live.program);
     List<WorkerLoad> usual =
         ResourceRule.eligible(live, preferred(capable, RetryHistory.NONE, now));
-    // Pieces before a started one can't be recut, so a probe runs in order.
+    // While the job's speed is still being measured, run pieces in order. The input is split again
+    // afterwards, which is possible only after the last started piece.
     int left = live.sizes.probe() && !stage.measured() ? 1 : LOOK_AHEAD;
     Piece remote = null;
     for (Iterator<Piece> pieces = stage.waiting().iterator(); left > 0 && pieces.hasNext(); ) {
@@ -118,7 +119,7 @@ final class TaskPlacement {
     return without(without(capable, history.failedOn()), lostNanos.keySet());
   }
 
-  /// The workers that are not avoided, or all if none would be left.
+  /// Returns the workers that are not in `avoided`, or all of them if none would be left.
   private static List<WorkerLoad> without(List<WorkerLoad> workers, Set<NodeId> avoided) {
     if (avoided.isEmpty()) {
       return workers;
@@ -128,9 +129,9 @@ final class TaskPlacement {
     return others.isEmpty() ? workers : others;
   }
 
-  /// Returns the workers on which it is acceptable to run a task that may crash them. A task's last
-  /// chance never shares a worker with another task's last chance, and avoids the balancer's node
-  /// if possible.
+  /// Returns the workers on which it is acceptable to run a task that may crash them. If one more
+  /// crash would make the job give up on the task, its attempt never shares a worker with another
+  /// such attempt, and avoids the balancer's node if possible.
   private List<WorkerLoad> workersForRiskyTask(
       Piece piece, List<WorkerLoad> workers, WorkerPool pool) {
     int deathsLeft = live.deathsLeft(piece.task());
@@ -149,7 +150,7 @@ final class TaskPlacement {
   /// Chooses the worker for an additional attempt of a running task, preferring first a free slot
   /// and then local input. It is never a volunteer.
   ///
-  /// @param withRoom the workers with a free place, least loaded first
+  /// @param withRoom the workers that can accept another task, least loaded first
   Optional<WorkerLoad> workerForExtraAttempt(
       Piece piece, List<WorkerLoad> withRoom, WorkerPool pool) {
     Set<NodeId> excluded = new HashSet<>(live.run.stage().history(piece.task()).failedOn());

@@ -16,7 +16,9 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// The volume map as the balancer last read it. Immutable.
+/// The balancer's snapshot of the volume map, which says on which nodes each volume (a group of
+/// stored chunks) is kept. It is used to run tasks near their input and to detect lost task
+/// outputs. Immutable.
 final class VolumeLocations {
   static final VolumeLocations NONE = new VolumeLocations(Map.of(), List.of());
 
@@ -42,13 +44,14 @@ final class VolumeLocations {
     return new VolumeLocations(rows, read);
   }
 
-  /// The members of a volume. An unknown volume has none.
+  /// Returns the nodes that store a volume, or an empty list if the volume is unknown.
   List<NodeId> members(VolumeId volume) {
     Volume row = rows.get(volume);
     return row == null ? List.of() : row.members();
   }
 
-  /// The erasure code of a volume, unless it holds whole chunks.
+  /// Returns the erasure coding policy of a volume, or empty if the volume is replicated or
+  /// unknown.
   Optional<StoragePolicy.Erasure> stripes(VolumeId volume) {
     Volume row = rows.get(volume);
     return row != null && row.policy() instanceof StoragePolicy.Erasure policy

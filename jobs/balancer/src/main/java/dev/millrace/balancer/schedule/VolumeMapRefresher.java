@@ -24,7 +24,8 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Keeps the balancer's copy of the volume map up to date while jobs are running. Thread-safe.
+/// Keeps the balancer's copy of the volume map (which nodes store each volume) up to date while
+/// jobs are running. Thread-safe.
 ///
 /// About once per second it reads the pages containing the volumes that jobs depend on, the new
 /// volumes, and one more page in rotation. A lost output is therefore noticed promptly, however

@@ -16,13 +16,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/// Decides which volunteer results a job accepts, and who may compute a piece next. Not
+/// Verifies the results that volunteers (untrusted PCs that contribute CPU time) compute for one
+/// job. It decides which results are accepted, and who may compute a piece of the input next. Not
 /// thread-safe. See decision 55.
 ///
 /// When a result needs checking, only its digest is kept, as a *vote*, and the piece is queued
-/// again. It is settled by one of the cluster's own workers, or by two matching votes from
-/// different tokens, at least one of them trusted. After a mismatch or a failure, only the
-/// cluster's own workers get the piece, so volunteers can delay it at most twice.
+/// again. The piece is settled by one of the cluster's own workers, or by matching votes from two
+/// volunteers with different tokens, at least one of them trusted. After a mismatch or a failure,
+/// only the cluster's own workers get the piece, so volunteers can delay it at most twice.
 ///
 /// For example, a new volunteer A returns digest X, and the piece then goes to a trusted volunteer
 /// B. If B also returns X, its result is accepted. If B returns Y, one of the cluster's workers

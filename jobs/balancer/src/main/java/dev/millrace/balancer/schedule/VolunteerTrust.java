@@ -11,8 +11,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.random.RandomGenerator;
 
-/// The balancer's view of volunteers' reputations: those in the catalog, plus its own verdicts that
-/// aren't saved yet. An unknown volunteer gets no tasks. Not thread-safe.
+/// The balancer's view of the reputations of volunteers (untrusted PCs that contribute CPU time).
+/// It combines the reputations in the catalog with the balancer's own verdicts on their results
+/// that aren't saved yet. An unknown volunteer gets no tasks. Not thread-safe.
 final class VolunteerTrust {
   /// One in this many pieces of a trusted volunteer is checked.
   static final int SAMPLE = 10;
@@ -62,7 +63,7 @@ final class VolunteerTrust {
     reputations.computeIfPresent(verdict.volunteer(), (_, known) -> known.after(verdict.kind()));
   }
 
-  /// Grows whenever [#distrusts] may have changed.
+  /// Returns a counter that increases whenever the result of [#distrusts] may have changed.
   long revision() {
     return revision;
   }

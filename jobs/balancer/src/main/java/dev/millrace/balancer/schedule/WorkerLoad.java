@@ -8,7 +8,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// A worker as the balancer sees it: what it offers, and what it has been given. Not thread-safe.
+/// A worker as the balancer sees it: its advertised capacity, and the task attempts that it has
+/// been given. Not thread-safe.
+///
+/// A worker has *slots*, the number of tasks that can compute at once, and *places*, the number
+/// that it may be given at once. Tasks beyond the slots share them by time slicing. An attempt
+/// leaves its slot, and frees its place, once it is only storing its output.
 final class WorkerLoad {
   WorkerOffer offer;
   boolean suspect;
@@ -17,10 +22,11 @@ final class WorkerLoad {
   /// The worker's attempts that have not left their slot.
   int takenPlaces;
 
-  /// The worker's attempts that are [on trial][LiveAttempt#onTrial].
+  /// The number of the worker's attempts that are [on trial][LiveAttempt#onTrial], because their
+  /// tasks are suspected of crashing workers.
   int trials;
 
-  /// The worker's attempts of commands that have not left their slot, the oldest first.
+  /// The worker's attempts of shell commands that have not left their slot, oldest first.
   final List<LiveAttempt> commands = new ArrayList<>();
 
   private final Map<LiveJob, Integer> attemptsByJob = new HashMap<>();
@@ -56,7 +62,8 @@ final class WorkerLoad {
     return !slotFree() && takenPlaces >= offer.maxStartedTasks() - offer.slots();
   }
 
-  /// The resource claims of the worker's commands, as far as the balancer knows them.
+  /// Returns the memory and core reservations of the worker's commands, as far as the balancer
+  /// knows them.
   List<ResourceClaim> claims() {
     List<ResourceClaim> claims = new ArrayList<>();
     for (LiveAttempt attempt : commands) {

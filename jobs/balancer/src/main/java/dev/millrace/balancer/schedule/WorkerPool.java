@@ -17,12 +17,14 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
-/// The workers of a balancer. Not thread-safe. Times are nanoseconds of one monotonic clock.
+/// The workers that the balancer knows, with their current load, and the nodes that it has recently
+/// lost. Not thread-safe. Times are nanoseconds of one monotonic clock.
 final class WorkerPool {
   /// How long after a node is lost the volume map may take to show which volumes were lost with it.
   static final long SETTLE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-  /// Keeps the lease request, which carries the problems to the leader, small.
+  /// The maximum number of problems to report. They are sent to the leader with the balancer's
+  /// lease request, which must stay small.
   private static final int MAX_PROBLEMS = 16;
 
   private static final Comparator<WorkerLoad> BY_LOAD =
@@ -57,7 +59,8 @@ final class WorkerPool {
     return Optional.ofNullable(workers.remove(node));
   }
 
-  /// Reports the cluster's own workers that lose all their tasks.
+  /// Returns a problem report for each worker whose task attempts keep getting lost. Volunteers and
+  /// external workers are skipped.
   List<Problem> problems(long now) {
     List<Problem> problems = new ArrayList<>();
     for (WorkerLoad worker : workers.values()) {
@@ -75,7 +78,7 @@ final class WorkerPool {
     return workers.size();
   }
 
-  /// The usable workers that have a free place, the least loaded first.
+  /// Returns the usable workers that can accept another task, least loaded first.
   List<WorkerLoad> withRoom() {
     List<WorkerLoad> found = usable(WorkerLoad::placeFree);
     found.sort(BY_LOAD);
@@ -90,7 +93,7 @@ final class WorkerPool {
   /// Describes which workers can run a job, if only some of the usable ones can.
   Optional<String> restriction(JobProgram program) {
     List<NodeId> able = capable(program).stream().map(WorkerLoad::node).toList();
-    // A foreign worker runs only its own program, so it isn't counted as unable.
+    // An external worker runs only its own program, so it isn't counted as unable.
     int all = usable(worker -> !worker.offer.foreign() || worker.offer.canRun(program)).size();
     return able.isEmpty() || able.size() == all
         ? Optional.empty()
@@ -109,7 +112,7 @@ final class WorkerPool {
     return found;
   }
 
-  /// The slots of all usable workers, with those of volunteers.
+  /// Returns the total slots of all usable workers, including volunteers.
   int slots() {
     return slotsOf(usable(_ -> true));
   }

@@ -7,7 +7,8 @@ import dev.millrace.program.Call;
 import dev.millrace.program.Instruction;
 import java.util.List;
 
-/// Packs the inputs into one archive, each with its name, time and permissions.
+/// The built-in `archive` program, which packs the inputs into one ZIP or `tar.zst` archive,
+/// preserving their names, modification times and permissions.
 public final class ArchiveInstruction implements Instruction {
   private static final int ZIP_DEFAULT = 6;
   private static final int ZIP_MOST = 9;

@@ -11,8 +11,8 @@ import java.io.OutputStream;
 import java.util.zip.CRC32;
 import java.util.zip.Deflater;
 
-/// Deflates segments in such a way that the outputs for one file can be concatenated into a single
-/// RFC 1951 stream. Not thread-safe.
+/// Deflates *segments* (contiguous ranges of input files) in such a way that the outputs of several
+/// tasks for one file can be concatenated into a single RFC 1951 stream. Not thread-safe.
 ///
 /// As in pigz, a file is deflated in blocks. Each block ends on a byte boundary and uses the
 /// preceding bytes as its dictionary. A block belongs to the segment in which it begins, so the
@@ -104,7 +104,8 @@ final class BlockDeflater implements AutoCloseable {
         < length - length / 100;
   }
 
-  /// Only the bytes within the segment count as the task's progress.
+  /// Reads bytes of the input file into `plain`. The range may extend beyond the segment, but only
+  /// the bytes within it count as the task's progress.
   private void read(Segment segment, long position, int offset, int length) {
     for (int done = 0; done < length; ) {
       long within = position + done - segment.offset();

@@ -21,13 +21,15 @@ import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
 import org.apache.commons.compress.archivers.tar.TarConstants;
 
-/// Writes a piece's part of a POSIX tar archive as one Zstandard frame. A file's header belongs to
-/// the piece with its first byte, and its padding to the piece with its last byte.
+/// Writes the part of a POSIX tar archive that corresponds to one *piece* (one task's range of the
+/// input), as one Zstandard frame. A file's header belongs to the piece with its first byte, and
+/// its padding to the piece with its last byte.
 record TarCall(int level) implements Call {
   private static final int RECORD_BYTES = TarConstants.DEFAULT_RCDSIZE;
   private static final long MIN_PIECE_BYTES = 8 * ByteUnits.MIB;
 
-  /// A step is small enough that a task at a high level gives up its slot in time.
+  /// The amount of data compressed at a time. It is small, so that a task at a high compression
+  /// level can let other tasks run in time.
   private static final int STEP_BYTES = (int) (128 * ByteUnits.KIB);
 
   @Override

@@ -15,8 +15,9 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The last stage of a ZIP archive. For each piece of [ZipCall], one task puts the local headers
-/// between its deflated bytes. The last task also writes the central directory.
+/// The second and last stage of writing a ZIP archive. In the first stage, each task of [ZipCall]
+/// deflated one part of the input. Here, one task for each part inserts the local headers between
+/// the deflated files. The last task also writes the central directory.
 record ZipAssembly(int tasks) implements Stage {
   private static final int BUFFER_BYTES = (int) (256 * ByteUnits.KIB);
 

@@ -16,8 +16,9 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The first stage of a ZIP archive: it deflates the inputs. [ZipAssembly] adds the headers, which
-/// need the checksums and sizes of whole files. See decision 99.
+/// The first stage of writing a ZIP archive. Each task deflates one *piece* of the input, which
+/// consists of ranges of files (*segments*). [ZipAssembly] then adds the headers, which need the
+/// checksums and sizes of whole files. See decision 99.
 ///
 /// ```
 /// output of a piece   the deflated bytes of each segment … | how many (4) | a Fragment for each

@@ -19,10 +19,15 @@ import java.io.OutputStream;
 import java.util.List;
 import java.util.StringJoiner;
 
-/// Implements [KeySorter#byKey]. The pieces write their runs as [CountedLines]. The stages are
-/// those of a sort, and the last one gives each range to the reducer.
+/// Implements [KeySorter#byKey], the shuffle phase of a map-reduce job: it sorts lines so that
+/// equal keys are adjacent, and passes them to the reducer. A line's key is its text before the
+/// first separator.
 ///
-/// @param chosenSeparator empty if the user left the default
+/// The first-stage tasks write sorted runs as [CountedLines]. Later stages merge these runs as in
+/// an ordinary sort, and each task of the last stage passes one range of keys to the reducer.
+///
+/// @param chosenSeparator the separator that the user specified, or an empty string for the
+///   default, a tab
 record ByKeyCall(SortCall sort, String chosenSeparator, KeySorter.Reducer reducer)
     implements Call, StagePlan {
   /// A task sets this counter if every line in its output contains the separator.
@@ -57,8 +62,8 @@ record ByKeyCall(SortCall sort, String chosenSeparator, KeySorter.Reducer reduce
               sort.write(entries, run);
               return run.finish();
             });
-    // A 0.5 worker ignores this counter. It is not set for the default separator, so that workers
-    // of both releases compute the same ranges.
+    // Workers of release 0.5 ignore this counter. It is not set for the default separator, so that
+    // old and new workers compute the same key ranges.
     if (!chosenSeparator.isEmpty() && survey.allSeparated()) {
       context.add(ALL_SEPARATED, 1);
     }
@@ -83,7 +88,8 @@ record ByKeyCall(SortCall sort, String chosenSeparator, KeySorter.Reducer reduce
     return 1;
   }
 
-  /// Merges runs, and in the last stage reduces them.
+  /// A stage that merges sorted runs. The last such stage also passes the merged lines to the
+  /// reducer.
   private record KeyStage(
       MergeStage merge, KeySorter.Reducer reducer, byte separator, boolean allSeparated)
       implements Stage {

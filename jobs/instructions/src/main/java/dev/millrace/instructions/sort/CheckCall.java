@@ -21,9 +21,9 @@ import java.util.List;
 /// input is not sorted, the job fails and reports the first line that is out of order, as the
 /// standard tool does.
 ///
-/// Each task also reads the last line before its piece, so that tasks are independent of each
-/// other. A task's state contains the number of lines that it checked, and the line that is out of
-/// order, if any:
+/// Each task checks one part of the input, and also reads the last line before that part, so that
+/// tasks are independent of each other. A task returns the number of lines that it checked, and the
+/// line that is out of order, if any:
 ///
 /// ```
 /// lines (8)  whether the last is out of order (1)  its text

@@ -123,7 +123,7 @@ final class CountedLines implements LineSink {
     ByteBuffer words =
         ByteBuffer.allocate(line.length() * TextWords.BYTES + 1 + LineEnds.SPARE_BYTES);
     for (int i = 0; i < line.length(); i++) {
-      // The lowest byte of a word is not text.
+      // A prefix is stored as 64-bit sort words, whose lowest byte is not part of the text.
       words.putLong(i * TextWords.BYTES, (line.word(i) ^ Long.MIN_VALUE) & ~0xffL);
     }
     return words.array();

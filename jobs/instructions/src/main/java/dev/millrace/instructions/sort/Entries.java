@@ -4,9 +4,10 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 
-/// The array of entries that is sorted in place of a block's lines. Each entry holds a 64-bit sort
-/// word and the start offset of its line. Lines and entries share one byte array: the lines are at
-/// its beginning, and the entries grow backwards from its end.
+/// The array of small, fixed-size entries that is sorted instead of moving the lines themselves.
+/// Each entry holds the start offset of a line, and a 64-bit *word* that encodes part of the line's
+/// sort key (see [LineOrder]). Lines and entries share one byte array: the lines are at its
+/// beginning, and the entries grow backwards from its end.
 ///
 /// ```
 /// memory   line line line … │ free │ … entry 2  entry 1  entry 0 │ spare

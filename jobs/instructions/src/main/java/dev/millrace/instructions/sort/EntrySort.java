@@ -3,11 +3,13 @@ package dev.millrace.instructions.sort;
 import dev.millrace.base.Check;
 import dev.millrace.program.TaskContext;
 
-/// Sorts the lines of a block in place, by moving their entries. Belongs to one task.
+/// Sorts a block of lines in memory, by moving their [Entries]. Used by a single task.
 ///
-/// This is a radix sort from the first word of the lines to the last (most significant digit
-/// first). An entry has the word at the position that its group has reached. So most comparisons
-/// and moves read and write only entries, in sequence:
+/// [LineOrder] encodes each line as a sequence of 64-bit *words* that sort in the same order as the
+/// lines, and a *position* identifies one word in that sequence. This is a most-significant-digit
+/// radix sort over those words. A *group* is a range of entries that agree in all earlier words,
+/// and each entry caches its line's word at the group's current position. So most comparisons and
+/// moves read and write only entries, in sequence:
 ///
 /// - a large group is distributed by the highest byte in which its words differ (McIlroy, Bostic
 ///   and McIlroy 1993, "American flag sort");
@@ -17,13 +19,13 @@ import dev.millrace.program.TaskContext;
 ///
 /// The entries of a group with equal words then get their next word. A tiny group is sorted instead
 /// with an insertion sort that compares whole lines. From the eighth word of a key on, the text
-/// that all lines of the group have in common is skipped at once. So lines that agree in megabytes
-/// cost one comparison, not one step for each word.
+/// that all lines of the group have in common is skipped at once. So lines that share megabytes of
+/// text cost one comparison, not one step for each word.
 ///
-/// Time: each step of a group reads each of its lines once. A new group is at most half as large as
-/// the group that it came from, or one byte of a word further. When a quicksort divides badly, the
-/// radix sort takes its place. Stack: the largest part of a group is sorted in a loop and the
-/// others by recursion. So the depth is at most the binary logarithm of the number of lines.
+/// Each step reads each of a group's lines once. A new group is either at most half as large as the
+/// group that it came from, or one byte of a word further on. When quicksort partitions badly, the
+/// radix sort takes over. The largest part of a group is sorted in a loop and the others by
+/// recursion, so the stack depth is at most the binary logarithm of the number of lines.
 final class EntrySort {
   private static final int TINY_GROUP = 8;
   private static final int SMALL_GROUP = 16;
@@ -50,7 +52,8 @@ final class EntrySort {
     this.context = context;
   }
 
-  /// Sorts all entries. If only the first of equal lines is kept, the others are [#LEFT_OUT].
+  /// Sorts all entries. If the order keeps only the first of equal lines, the others are marked as
+  /// [#LEFT_OUT].
   void sort() {
     sort(0, entries.count(), LineOrder.FIRST);
   }

@@ -17,7 +17,7 @@ record FilteredTextKey(LineEnds ends, KeyRange range, boolean dictionary, boolea
         || KeyRange.isBlank(b);
   }
 
-  /// Iterates over the words of one key.
+  /// Encodes the compared characters of one line as successive 64-bit words (see `SortKey`).
   private final class Words {
     private final byte[] bytes;
     private final int to;

@@ -8,7 +8,8 @@ package dev.millrace.instructions.sort;
 /// The order can differ from `sort -g` in two cases: on processors with a different `long double`,
 /// and among equal NaNs, because `sort -g` also compares their padding bytes.
 ///
-/// The key has two words: the upper 63 bits of the number's rank, then the lower bits.
+/// Like every [SortKey], it is encoded as 64-bit words that sort in the same order as the keys. It
+/// has two: the upper 63 bits of the number's rank in that order, and then the lower bits.
 record FloatKey(LineEnds ends, KeyRange range) implements SortKey {
   private LongDouble.Place place(byte[] bytes, int start) {
     int end = ends.next(bytes, start);

@@ -1,6 +1,7 @@
 package dev.millrace.instructions.sort;
 
-/// The modifier letters that define how a key is compared: `b` and those in [#LETTERS].
+/// The modifier letters of the `sort` program that define how a key is compared: `b` and those in
+/// [#LETTERS].
 ///
 /// @param firstBlanks whether leading blanks are skipped to find the key's start
 /// @param lastBlanks whether leading blanks are skipped to find its end

@@ -9,10 +9,10 @@ import dev.millrace.program.Segment;
 import java.util.Iterator;
 import java.util.Optional;
 
-/// Reads the lines of a piece in blocks that can be sorted in memory. Each block is as large as
-/// possible: the lines and their entries fill the memory, whatever the lines' length. Every line
-/// ends with the terminator of [LineEnds], which is added if an input's last line lacks it. Used by
-/// a single task.
+/// Reads a sort task's input in blocks of lines that can be sorted in memory. Each block is as
+/// large as possible: the lines and their [Entries] fill the memory, whatever the lines' length.
+/// Every line ends with the terminator of [LineEnds], which is added if an input's last line lacks
+/// it. Used by a single task.
 final class LineBlock {
   private static final int READ_BYTES = (int) ByteUnits.MIB;
 
@@ -37,7 +37,8 @@ final class LineBlock {
     this.segments = input.segments().iterator();
   }
 
-  /// The entries of this block's lines: the start of each line, and its first word.
+  /// Returns the entries for this block's lines. Each holds a line's start offset and the first 64
+  /// bits of its sort key.
   Entries entries() {
     return entries;
   }

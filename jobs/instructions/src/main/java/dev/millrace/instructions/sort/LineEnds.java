@@ -25,19 +25,20 @@ final class LineEnds {
     this.pattern = ONES * (end & 0xff);
   }
 
-  /// The byte at the end of each line.
+  /// Returns the terminator byte: a line feed, or NUL for `sort -z`.
   byte value() {
     return end;
   }
 
-  /// Sets the top bit of the first byte of `eight` that ends a line, counted from the lowest byte.
-  /// (The bits above that one have no meaning.)
+  /// Searches eight bytes at once for the terminator. In the result, the lowest set bit is the top
+  /// bit of the first byte that matches, counting from the lowest byte, and any higher bits are
+  /// meaningless. Returns 0 if no byte matches.
   long marks(long eight) {
     long zeroAtEnd = eight ^ pattern;
     return (zeroAtEnd - ONES) & ~zeroAtEnd & TOPS;
   }
 
-  /// The index of the end of the line that contains `from`. The line must have an end.
+  /// Returns the index of the first terminator at or after `from`. There must be one.
   int next(byte[] bytes, int from) {
     int at = from;
     while (true) {
@@ -49,13 +50,14 @@ final class LineEnds {
     }
   }
 
-  /// The index of the end of the line that contains `from`, if it is in the next eight bytes;
-  /// otherwise the index after them. This has no branch.
+  /// Returns the index of the first terminator in the eight bytes at `from`, or the index after
+  /// those bytes if there is none. This uses no branches.
   int skip(byte[] bytes, int from) {
     return from + (Long.numberOfTrailingZeros(marks((long) LONGS.get(bytes, from))) >>> 3);
   }
 
-  /// Returns the end of the line at `from`, or `to` if the line does not end before it.
+  /// Returns the index of the first terminator at or after `from`, or `to` if there is none before
+  /// it.
   int next(byte[] bytes, int from, int to) {
     for (int at = from; at < to; at += Long.BYTES) {
       long marks = marks((long) LONGS.get(bytes, at));

@@ -1,7 +1,8 @@
 package dev.millrace.instructions.sort;
 
-/// The sort key that compares the whole line as text. It detects the end of the line as it reads
-/// each word, instead of searching for it first.
+/// The sort key that compares the whole line as text. Like every `SortKey`, it encodes the text as
+/// a sequence of 64-bit words. It detects the end of the line as it reads each word, instead of
+/// searching for it first.
 ///
 /// @param skippedBytes the number of bytes at the start of each line that are not compared
 record LineKey(LineEnds ends, int skippedBytes) implements SortKey {

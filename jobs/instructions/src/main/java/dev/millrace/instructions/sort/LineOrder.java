@@ -4,15 +4,16 @@ import dev.millrace.base.Check;
 import java.util.Arrays;
 import java.util.List;
 
-/// The order of lines. Immutable and thread-safe.
+/// Compares lines by the keys of one `sort` command. Immutable and thread-safe.
 ///
-/// A line is compared as the sequence of the words of all its keys. At the first word in which two
-/// lines differ, the line with the smaller word comes first. A *position* identifies a word: the
-/// key and the index in it. If two lines agree in all words before a position, either both or
-/// neither have a word there.
+/// Each `SortKey` encodes part of a line as 64-bit numbers called *words*, and a line is compared
+/// as the sequence of the words of all its keys. At the first word in which two lines differ, the
+/// line with the smaller word comes first. A *position* identifies a word by packing the key's
+/// number and the word's index within that key into one `int`. If two lines agree in all words
+/// before a position, either both or neither have a word there.
 ///
-/// Words are computed from the line each time. This class stores none of them; its user may keep a
-/// few.
+/// Words are computed from the line each time. This class stores none of them, but its callers may
+/// cache a few.
 final class LineOrder {
   /// The position of each line's first word.
   static final int FIRST = 0;
@@ -33,7 +34,7 @@ final class LineOrder {
 
   /// How to treat lines that compare equal on all keys.
   enum Ties {
-    /// The lines are equal, byte for byte.
+    /// Ties need no rule, because such lines are identical byte for byte.
     SAME,
     /// Equal lines keep their input order.
     INPUT_ORDER,
@@ -84,7 +85,7 @@ final class LineOrder {
     return ties == Ties.FIRST_ONLY;
   }
 
-  /// Whether the lines are [CountedLines].
+  /// Whether each line begins with a repeat count that isn't compared (see [CountedLines]).
   boolean counted() {
     return keys[0] instanceof LineKey key && key.skippedBytes() > 0;
   }
@@ -104,7 +105,7 @@ final class LineOrder {
     return key + 1 < keys.length ? (key + 1) << INDEX_BITS : END;
   }
 
-  /// The index of a position in its key.
+  /// Returns the index of a position's word within its key.
   static int index(int position) {
     return position & INDEX_MASK;
   }
@@ -124,8 +125,8 @@ final class LineOrder {
     return END;
   }
 
-  /// The first words of a line, up to `most`. This takes time in proportion to the length of the
-  /// line for each key.
+  /// Returns up to `most` of a line's first words. For each key, this takes time proportional to
+  /// the length of the line.
   LinePrefix prefix(byte[] bytes, int start, int most) {
     long[] words = new long[most];
     int count = 0;

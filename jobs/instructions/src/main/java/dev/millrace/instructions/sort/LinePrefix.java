@@ -2,7 +2,9 @@ package dev.millrace.instructions.sort;
 
 import java.util.Arrays;
 
-/// The first words of a line. It represents all lines that begin with these words. Immutable.
+/// The beginning of a line's sort key, as a sequence of 64-bit words (see `LineOrder`). It stands
+/// for all lines whose keys begin with these words. Prefixes serve as samples of sorted data and as
+/// the boundaries between the ranges that tasks merge. Immutable.
 final class LinePrefix implements Comparable<LinePrefix> {
   /// The empty prefix, which matches every line.
   static final LinePrefix NONE = new LinePrefix(new long[0], false);
@@ -29,7 +31,7 @@ final class LinePrefix implements Comparable<LinePrefix> {
     return whole;
   }
 
-  /// The number of equal words before the first difference.
+  /// Returns the number of leading words that this prefix has in common with `other`.
   int shared(LinePrefix other) {
     int mismatch = Arrays.mismatch(words, other.words);
     return mismatch < 0 ? words.length : mismatch;

@@ -3,20 +3,19 @@ package dev.millrace.instructions.sort;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 
-/// A number like C's `long double` on x86: a sign, 15 bits of exponent and 64 bits of precision
-/// (Intel 64 and IA-32 Architectures Software Developer's Manual, vol. 1, section 4.2.2). It is
-/// rounded to the nearest number; if two are equally near, to the even one. The text has the syntax
-/// that C11 defines for `strtold` (section 7.22.1.3) in the C locale: decimal or hexadecimal,
-/// infinity, NaN.
+/// Parses numbers with the precision of C's `long double` on x86, so that they are ordered exactly
+/// as by GNU `sort -g`. That type has a sign, 15 bits of exponent and 64 bits of precision (Intel
+/// 64 and IA-32 Architectures Software Developer's Manual, vol. 1, section 4.2.2). Values are
+/// rounded to the nearest representable number, with ties to even. The text has the syntax that C11
+/// defines for `strtold` (section 7.22.1.3) in the C locale: decimal or hexadecimal, infinity, NaN.
 ///
 /// The result is exact for any number of digits. After [#MAX_DIGITS] digits it only matters whether
 /// any further digit is not 0.
 ///
-/// The goal is to order numbers exactly as GNU `sort -g` does, which a Java `double` is too coarse
-/// for. For example, 2^64 is 18446744073709551616, and the next representable number is 2^64 + 2.
-/// The text `18446744073709551617` lies halfway between them and rounds to the even significand, so
-/// it compares equal to 2^64. `18446744073709551618` compares greater. As doubles, all three would
-/// be equal.
+/// A Java `double` is too coarse for this. For example, 2^64 is 18446744073709551616, and the next
+/// representable number is 2^64 + 2. The text `18446744073709551617` lies halfway between them and
+/// rounds to the even significand, so it compares equal to 2^64. `18446744073709551618` compares
+/// greater. As doubles, all three would be equal.
 final class LongDouble {
   /// The rank of a parsed value in the order of `sort -g`. It is an unsigned number, split into its
   /// upper 63 bits and the remaining lower bits.
@@ -155,7 +154,7 @@ final class LongDouble {
       this.base = base;
     }
 
-    /// @return false when there is no digit
+    /// Reads the significand, and returns false if it has no digits.
     boolean read() {
       digits(false);
       if (at < to && bytes[at] == '.') {
@@ -199,7 +198,7 @@ final class LongDouble {
       if (digits.isEmpty()) {
         return number(minus, 0, 0);
       }
-      // Any digits other than 0 after the last significant one have the same effect as a 1.
+      // Non-zero digits beyond `MAX_DIGITS` round in the same way as a single trailing 1.
       if (rest) {
         digits.append('1');
         scale++;

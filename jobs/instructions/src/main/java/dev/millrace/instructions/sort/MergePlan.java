@@ -7,11 +7,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
 
-/// Plans the stages that merge sorted runs into one. Each stage merges groups of adjacent runs. A
-/// group has as many runs as fit into a task's memory, but no more than are needed to finish in the
-/// remaining stages. Several tasks merge each group, each handling one range of lines. The last
-/// stage has a single group. Even a single run is copied by a last stage, because the job's result
-/// must be that stage's output.
+/// Plans the stages of a distributed sort that merge sorted runs (blocks of lines that were each
+/// sorted in memory) into one. Each stage merges groups of adjacent runs. A group has as many runs
+/// as fit into a task's memory, but no more than are needed to finish in the remaining stages.
+/// Several tasks merge each group, each handling one key range. The last stage has a single group.
+/// Even a single run is copied by a last stage, because the job's result must be that stage's
+/// output.
 ///
 /// Each stage reads and writes all bytes once. The plan needs a few hundred bytes of memory for
 /// each run.
@@ -31,6 +32,8 @@ final class MergePlan implements StagePlan {
     return after(results, line -> line);
   }
 
+  /// Plans the stage that merges the runs described by the previous stage's results.
+  ///
   /// @param edge maps a sampled line to a boundary at or before it at which a range may start
   MergeStage after(List<TaskResult> results, UnaryOperator<LinePrefix> edge) {
     List<SortedRun> runs = SortedRun.of(results, order.unique());

@@ -12,11 +12,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// A stage that merges groups of runs. Several tasks merge each group, one for each range of lines.
+/// A stage of a distributed sort that merges groups of sorted runs, as planned by `MergePlan`. Each
+/// group is divided into key ranges, and one task merges each range.
 ///
-/// A task reads its range of each run once, plus one or two frames at each end to find the
-/// boundaries. It takes at least [SortLimits#runBytes] of memory per run, and up to a full share of
-/// `SortMemory` if that allows larger reads.
+/// A task reads its range of each run once, plus one or two frames (the units in which stored data
+/// is read) at each end to find the boundaries. It takes at least [SortLimits#runBytes] of memory
+/// per run, and up to a full share of `SortMemory` if that allows larger reads.
 record MergeStage(LineOrder order, SortLimits limits, SortMemory memory, List<Group> groups)
     implements Stage {
   /// Runs that are merged into one.
@@ -111,7 +112,8 @@ record MergeStage(LineOrder order, SortLimits limits, SortMemory memory, List<Gr
       return memory.take(least, useful, context);
     }
 
-    /// @return absent when no line is in the range
+    /// Merges this task's range into `output`, and describes what was written. Returns empty if the
+    /// range has no lines.
     Optional<SortedPart> merge(byte[] bytes, OutputStream output) throws IOException {
       List<Source> sources = sources(bytes);
       if (sources.isEmpty()) {

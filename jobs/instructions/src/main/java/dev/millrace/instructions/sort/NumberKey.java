@@ -1,18 +1,18 @@
 package dev.millrace.instructions.sort;
 
-/// The number at the beginning of a part of the line, as `sort -n` reads it: blanks, a minus sign,
-/// digits, a point and more digits. Any of these can be missing. Text without a number counts as 0.
-/// The comparison is exact for any number of digits.
+/// The sort key for `sort -n`: the number at the start of the key's part of the line. It consists
+/// of blanks, a minus sign, digits, a point and more digits, any of which can be missing. Text
+/// without a number counts as 0. The comparison is exact for any number of digits.
 ///
 /// There is one difference from GNU `sort` on processors where C's `char` is signed. There GNU
 /// `sort` skips bytes 0x80 between the digits, because its value for "no thousands separator"
 /// happens to be the same. Here such a byte ends the number, as in GNU `sort` on other processors.
 /// (In UTF-8, the byte before it has already ended the number.)
 ///
-/// A word has four bits for each digit, with the value of the digit plus 1. After the last digit
-/// that is not 0, the bits are 0. The first word begins with a 1 bit and the number of digits
-/// before the point (7 bits, or 127 and then 24 bits). The words of a negative number are
-/// complements.
+/// The number is encoded as 64-bit words that compare in numeric order. The first word begins with
+/// a 1 bit and the number of digits before the point (7 bits, or 127 and then 24 bits). Each digit
+/// then takes four bits, which hold its value plus 1. After the last non-zero digit, all bits are
+/// 0. The words of a negative number are complemented. For example, in hexadecimal:
 ///
 /// ```
 /// 0        80 00000000000000
@@ -131,7 +131,8 @@ record NumberKey(LineEnds ends, KeyRange range) implements SortKey {
     return target.length;
   }
 
-  /// The last word ends with 0 or its complement, which no digit has.
+  /// The last word ends with four zero bits or, for a negative number, four one bits. No digit is
+  /// encoded like that.
   @Override
   public boolean isLast(long word) {
     long lowest = word & DIGIT_MASK;

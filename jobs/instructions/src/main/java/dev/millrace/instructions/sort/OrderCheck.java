@@ -11,7 +11,8 @@ import dev.millrace.program.Segment;
 import dev.millrace.program.TaskContext;
 import java.util.Optional;
 
-/// Finds the first line of a segment that sorts before its predecessor. With `-u`, a line that
+/// Checks that input is sorted, for `sort -c` and `sort -m`. It finds the first line of a segment
+/// (one task's part of an input file) that sorts before its predecessor. With `-u`, a line that
 /// equals its predecessor is also out of order. The segment's first line is compared with the last
 /// line before the segment. Used by a single task.
 ///
@@ -84,7 +85,7 @@ final class OrderCheck {
 
   /// Moves to the line that begins at `from` in memory.
   ///
-  /// @return its end; negative when there is no line
+  /// @return the index of the line's terminator, or -1 if there are no more lines
   private int next(int from) {
     previous = start;
     start = from;

@@ -9,14 +9,17 @@ import java.io.OutputStream;
 import java.util.Arrays;
 import java.util.Optional;
 
-/// Expands a range of [CountedLines] back into plain lines for a reducer, and tracks the most
-/// frequent key. Not thread-safe.
+/// Supplies the input of a map-reduce job's reduce command. The sorted lines arrive as
+/// [CountedLines], in which repeated lines are stored once with a count, and this class expands
+/// them back into plain lines. It also tracks the most frequent key. Not thread-safe.
 final class ReducerInput implements KeySorter.Lines {
   /// Keys with fewer lines than this are not reported.
   private static final long FREQUENT_LINES = 10_000;
 
   static final int SHOWN_CHARS = 60;
 
+  /// A key and the number of lines that have it.
+  ///
   /// @param text the beginning of the key, for use in a message
   record Key(String text, long lines) {}
 

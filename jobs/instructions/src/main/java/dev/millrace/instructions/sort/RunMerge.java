@@ -3,9 +3,10 @@ package dev.millrace.instructions.sort;
 import java.io.IOException;
 import java.util.List;
 
-/// Merges runs whose readers share one array. It uses a tree of losers with offset-value codes
-/// (Knuth, *The Art of Computer Programming*, vol. 3, section 5.4.1; Conner 1977, Graefe and Do
-/// 2022). Used by a single task.
+/// Merges sorted runs of lines, whose readers share one array. It uses a tree of losers with
+/// offset-value codes (Knuth, *The Art of Computer Programming*, vol. 3, section 5.4.1; Conner
+/// 1977, Graefe and Do 2022). Lines are compared as sequences of 64-bit words, and a position
+/// identifies one of those words (see `LineOrder`). Used by a single task.
 ///
 /// For each run's current line, the merge stores the first position at which the line differs from
 /// the last winner, and its word at that position. The last winner sorts before all these lines. Of
@@ -46,9 +47,9 @@ final class RunMerge {
     this.losers = new int[runs.size()];
   }
 
-  /// Writes all lines.
+  /// Writes all lines in merged order.
   ///
-  /// @return the start in memory of the last line, or of one with the same words
+  /// @return the start in memory of the last line, or of a line with an equal key
   int writeTo(LineSink writer) throws IOException {
     for (int i = 0; i < runs.length; i++) {
       begin(i);

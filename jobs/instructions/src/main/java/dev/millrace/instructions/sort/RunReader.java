@@ -5,8 +5,9 @@ import dev.millrace.base.Limits;
 import dev.millrace.program.StageInput;
 import java.util.List;
 
-/// Reads the lines that a stage wrote, one at a time, and keeps the previous line in memory as
-/// well. Used by a single task.
+/// Reads the sorted lines that an earlier stage of a sort job wrote, one at a time, into a region
+/// of a shared array. The previous line stays in memory too, so that the two can be compared. Used
+/// by a single task.
 final class RunReader {
   /// A range of bytes in a task's output.
   record Slice(int task, long from, long to) {
@@ -39,9 +40,9 @@ final class RunReader {
     this.memoryTo = memoryTo;
   }
 
-  /// Starts before the first line of the slices.
+  /// Positions the reader before the first line of the given slices.
   ///
-  /// @param mostBytes the largest size of one read
+  /// @param mostBytes the maximum size of one read
   void begin(List<Slice> slices, int mostBytes) {
     this.slices = slices;
     this.mostBytes = mostBytes;
@@ -55,7 +56,7 @@ final class RunReader {
 
   /// Moves to the next line.
   ///
-  /// @return false when there is none; the last line is then the previous one
+  /// @return false if there are no more lines, in which case `previous` refers to the last line
   boolean next() {
     previous = start;
     start = end;
@@ -87,7 +88,8 @@ final class RunReader {
     return previous;
   }
 
-  /// The start of the current line in the task's output. Only for a reader with one slice.
+  /// Returns the offset of the current line in the task's output. Valid only if the reader has a
+  /// single slice.
   long position() {
     return position - (filled - start);
   }
@@ -121,7 +123,8 @@ final class RunReader {
     Check.that(filled < memoryTo, "no room for a line in %d bytes", memoryTo - memoryFrom);
   }
 
-  /// The size of the next read: as much as there is room for, up to the end of a frame.
+  /// Returns the size of the next read: as much as fits, shortened where possible to end at the
+  /// boundary of a storage frame.
   private int wanted(long left) {
     int most = (int) Math.min(left, Math.min(mostBytes, memoryTo - filled));
     int beyondFrame = (int) ((position + most) % Limits.FRAME_BYTES);

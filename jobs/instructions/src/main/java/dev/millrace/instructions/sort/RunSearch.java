@@ -8,9 +8,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// Finds the byte range of a run that holds a given range of lines. It narrows the search using the
-/// run's samples, bisects down to one frame, and then scans that frame line by line. Used by a
-/// single task.
+/// Finds the bytes of a sorted run that hold a given key range, so that a merging task reads only
+/// those. A run is stored as one or more parts in the outputs of earlier tasks, and a `Place`
+/// locates such a part. The search narrows the range using the part's key samples, bisects down to
+/// one storage frame, and then scans that frame line by line. Used by a single task.
 final class RunSearch {
   private final RunReader reader;
   private final byte[] memory;
@@ -60,7 +61,7 @@ final class RunSearch {
         break;
       }
     }
-    long to = edge; // no line begins between this offset and the edge
+    long to = edge; // no line begins between this offset and the boundary
     while (to - from > windowBytes) {
       long middle = middle(place, from, to);
       reader.begin(List.of(slice(place, middle, part.sizeBytes())), windowBytes);
@@ -97,7 +98,8 @@ final class RunSearch {
     return new Slice(place.task(), place.offset() + from, place.offset() + to);
   }
 
-  /// The middle, moved to the start of a frame if one starts in the range.
+  /// Returns the midpoint of a range, moved back to the start of its storage frame if that is still
+  /// within the range.
   private static long middle(Place place, long from, long to) {
     long middle = from + (to - from) / 2;
     long frame = middle - (place.offset() + middle) % Limits.FRAME_BYTES;

@@ -25,7 +25,7 @@ final class RunWriter implements LineSink {
   private int longest;
 
   /// @param buffer the output buffer
-  /// @param sampleBytes the distance between samples
+  /// @param sampleBytes the number of bytes between samples
   RunWriter(OutputStream output, byte[] buffer, LineOrder order, long sampleBytes) {
     this.output = output;
     this.buffer = buffer;
@@ -76,10 +76,12 @@ final class RunWriter implements LineSink {
     filled = 0;
   }
 
-  /// Ends the run.
+  /// Flushes the output, and returns a description of the lines that were written.
   ///
-  /// @param lastStart the start of the last line that was written, or of one with the same words
-  /// @return absent when no line was written
+  /// @param group the index of the merge group that the lines belong to
+  /// @param lastStart the start in `bytes` of the last line that was written, or of a line with an
+  ///   equal key
+  /// @return empty if no line was written
   Optional<SortedPart> finish(int group, byte[] bytes, int lastStart) throws IOException {
     flush();
     if (written == 0) {

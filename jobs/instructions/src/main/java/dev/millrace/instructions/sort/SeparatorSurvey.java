@@ -1,6 +1,8 @@
 package dev.millrace.instructions.sort;
 
-/// Counts the lines of one task that lack the key separator. Not thread-safe.
+/// Counts the lines of a map command's output that lack the separator between key and value, to
+/// detect that the command probably uses a different separator. One instance serves one task. Not
+/// thread-safe.
 final class SeparatorSurvey {
   private final byte separator;
   private long lines;

@@ -10,7 +10,7 @@ import dev.millrace.plugin.Options.Given;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The arguments of one `sort`, and the order that they define.
+/// Parses the options of one `sort` command, and builds the line order that they define.
 final class SortArguments {
   private static final LineEnds LINE_FEEDS = new LineEnds((byte) '\n');
   private static final LineEnds NULS = new LineEnds((byte) 0);

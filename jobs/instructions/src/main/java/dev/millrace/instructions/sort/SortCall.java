@@ -13,14 +13,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// Sorts the lines of all inputs together.
+/// The first stage of a sort job, which sorts the lines of all inputs together. `MergePlan` plans
+/// the later stages.
 ///
-/// A piece is read once and written once, as one or more runs. A run has as many lines as fit into
-/// the task's memory, with 12 more bytes for each line. The state of the task contains the position
-/// of its runs and samples of them: about 1 KiB for each run.
+/// Each task reads its piece of the input once and writes it once, as one or more sorted runs. A
+/// run has as many lines as fit into the task's memory, with 12 more bytes for each line. The state
+/// that the task returns lists the positions of its runs and samples of their keys, about 1 KiB for
+/// each run.
 record SortCall(LineOrder order, SortLimits limits, SortMemory memory) implements Call {
-  /// Unless its lines are very short, a piece can be sorted as a single run in this many times its
-  /// size.
+  /// Unless its lines are very short, a piece can be sorted as a single run with this many times
+  /// its size in memory.
   private static final int USEFUL_FACTOR = 2;
 
   private static final int USEFUL_BYTES = 1024;

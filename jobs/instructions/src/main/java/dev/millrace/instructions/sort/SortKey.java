@@ -7,10 +7,10 @@ package dev.millrace.instructions.sort;
 /// The last word of a key is recognizable as the last, so the words of several keys can be compared
 /// as one sequence.
 sealed interface SortKey permits LineKey, TextKey, FilteredTextKey, NumberKey, UnitKey, FloatKey {
-  /// One word of the key of the line at `start`. This takes time in proportion to the length of the
-  /// line.
+  /// Returns one word of the key of the line at `start`. This takes time proportional to the length
+  /// of the line.
   ///
-  /// @param index 0, or the index after a word that is not the last
+  /// @param index the word's index, which must not be beyond the key's last word
   long word(byte[] bytes, int start, int index);
 
   /// Whether `word` is the last one of a key.
@@ -22,8 +22,8 @@ sealed interface SortKey permits LineKey, TextKey, FilteredTextKey, NumberKey, U
   /// @return the number of words that are then in `target`
   int words(byte[] bytes, int start, long[] target, int count);
 
-  /// The first index, from `index` on, at which two lines' words differ; -1 when they have the same
-  /// key. All words before `index` agree. This takes time in proportion to the length of the lines,
-  /// whatever the number of equal words.
+  /// Returns the first index at or after `index` at which the words of two lines differ, or -1 if
+  /// their keys are equal. All words before `index` must agree. This takes time proportional to the
+  /// length of the lines, however many words are equal.
   int difference(byte[] bytes, int one, int other, int index);
 }

@@ -33,11 +33,11 @@ record SortLimits(
           64 * ByteUnits.MIB,
           512 * ByteUnits.KIB);
 
-  /// The number of ranges of a merge, if their size is within its limits. This gives each slot on a
-  /// few machines a few tasks.
+  /// The number of key ranges, and so of tasks, into which a merge is divided if the range size
+  /// limits allow. This gives each slot on a few machines a few tasks.
   static final int RANGES = 16;
 
-  /// The smallest number of samples of a run. A short run has a smaller distance between samples
+  /// The minimum number of samples per sorted run. A short run is therefore sampled more densely
   /// than [#sampleBytes].
   static final int MIN_SAMPLES = 16;
 
@@ -70,7 +70,7 @@ record SortLimits(
         longestLineBytes, stepBytes, mergeBytes, least, mostRangeBytes, sampleBytes);
   }
 
-  /// The size of ranges when `totalBytes` are merged.
+  /// Returns the size of each key range when `totalBytes` are merged.
   long rangeBytes(long totalBytes) {
     return Math.clamp(totalBytes / RANGES, leastRangeBytes, mostRangeBytes);
   }

@@ -63,8 +63,11 @@ final class SortMemory {
   @GuardedBy("lock")
   private long mostTakenBytes;
 
-  /// @param totalBytes the memory of all tasks together
-  /// @param shares the number of equal parts; a task gets at most one part, unless it needs more
+  /// Creates a pool.
+  ///
+  /// @param totalBytes the total memory for all tasks
+  /// @param shares the number of equal shares into which the memory is divided. A task gets at most
+  ///   one share, unless it needs more
   SortMemory(long totalBytes, int shares) {
     this.totalBytes = totalBytes;
     this.shareBytes = (int) Math.min(totalBytes / shares, Integer.MAX_VALUE / 2);
@@ -86,8 +89,8 @@ final class SortMemory {
     request(request);
     boolean taken = false;
     try {
-      // Call `check` without holding the lock. It can block until other tasks release the slot, and
-      // they may need the lock to return their memory.
+      // Check for cancellation without holding the lock. That call can block until other tasks
+      // release the slot, and they may need the lock to return their memory.
       while (!granted(request)) {
         context.check();
       }

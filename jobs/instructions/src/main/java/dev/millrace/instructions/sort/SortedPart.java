@@ -3,10 +3,12 @@ package dev.millrace.instructions.sort;
 import dev.millrace.base.Check;
 import java.util.List;
 
-/// Describes a sequence of sorted lines that a task wrote. Immutable.
+/// Describes a sequence of sorted lines that one task of a distributed sort wrote, so that the next
+/// stage can plan its merges without reading the lines. A line is identified by a [LinePrefix],
+/// which holds the first few 64-bit *words* of its encoded sort key. Immutable.
 ///
-/// @param group the merge group that this part is a range of, or [#ALONE]. Concatenating the parts
-///   of a group gives sorted output
+/// @param group the merge that wrote this part as one of its key ranges, or [#ALONE]. Concatenating
+///   the parts of a group gives sorted output
 /// @param longestBytes the length of the longest line's text
 /// @param samples sampled lines in order, beginning with the first line. A line is omitted if all
 ///   its retained words equal those of the previous sample
@@ -23,8 +25,8 @@ record SortedPart(
   /// The `group` of a part that is a complete run by itself.
   static final int ALONE = -1;
 
-  /// The most words that are kept of a line: 224 bytes of text. A line that agrees with the sample
-  /// before it in this many words does not become a sample.
+  /// The maximum number of words kept for a sampled line, which covers 224 bytes of text. A line
+  /// that agrees with the previous sample in all of these words does not become a sample.
   static final int MAX_WORDS = 32;
 
   /// A sampled line of the part.

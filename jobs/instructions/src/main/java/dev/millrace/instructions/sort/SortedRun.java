@@ -4,7 +4,9 @@ import dev.millrace.model.TaskResult;
 import java.util.ArrayList;
 import java.util.List;
 
-/// A sequence of sorted lines, stored in one or more consecutive parts. Immutable.
+/// A sorted run in the distributed merge sort: a sequence of sorted lines, stored in one or more
+/// consecutive [SortedPart]s of the tasks' outputs. Each part carries *samples* of its lines, which
+/// are used to divide a merge into key ranges. Immutable.
 record SortedRun(List<Place> parts) {
   /// The location of a part in the output of a stage.
   ///
@@ -12,7 +14,7 @@ record SortedRun(List<Place> parts) {
   /// @param number the index of the part in the task's state
   /// @param offset the position of the part's first byte in the task's output
   record Place(int task, int number, long offset, SortedPart part) {
-    /// Returns this place with only the first sample, because there can be many.
+    /// Returns a copy that keeps only the first sample, to save memory.
     Place withoutSamples() {
       List<SortedPart.Sample> samples = part.samples();
       return new Place(
@@ -83,7 +85,7 @@ record SortedRun(List<Place> parts) {
     return places;
   }
 
-  /// Returns this run with its samples.
+  /// Returns this run with all its samples, which are reloaded from the task results.
   SortedRun withSamples(List<TaskResult> results) {
     List<Place> sampled = new ArrayList<>();
     List<Place> ofTask = List.of();

@@ -6,12 +6,13 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.function.UnaryOperator;
 
-/// Divides the lines of several runs into ranges of about the same size, by regular sampling (Shi
-/// and Schaeffer 1992). Pure.
+/// Divides the lines of several sorted runs into key ranges of about the same size, so that the
+/// ranges can be merged in parallel. It uses regular sampling (Shi and Schaeffer 1992), and does no
+/// I/O.
 ///
-/// Each sample represents the bytes from it to the next one. The size of a range is wrong by at
-/// most that much for each run. Lines whose words agree always stay in the same range, so a range
-/// can be larger than requested.
+/// Each sampled line represents the bytes from it to the next sample. The size of a range is wrong
+/// by at most that much for each run. Lines whose sort keys agree always stay in the same range, so
+/// a range can be larger than requested.
 final class Splitters {
   /// @param bytes the distance from this sample to the next one of its run
   private record Weight(LinePrefix prefix, long bytes) {}

@@ -1,6 +1,7 @@
 package dev.millrace.instructions.sort;
 
-/// The sort key that compares a range of the line as text.
+/// The sort key that compares a range of the line as text. The text is encoded as 64-bit words by
+/// [TextWords].
 ///
 /// @param fold whether lower case counts as upper case
 record TextKey(LineEnds ends, KeyRange range, boolean fold) implements SortKey {

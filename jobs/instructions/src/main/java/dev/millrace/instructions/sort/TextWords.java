@@ -30,21 +30,21 @@ final class TextWords {
     return (word & COUNT_MASK) != MORE;
   }
 
-  /// The word of a text that continues for at least eight bytes.
+  /// Encodes the next word of a text that has at least eight more bytes.
   ///
-  /// @param eight the eight bytes, the first one lowest
+  /// @param eight the next eight bytes, in little-endian order
   static long full(long eight) {
     return (Long.reverseBytes(eight) & ~COUNT_MASK) | MORE;
   }
 
-  /// The word of the text's last bytes.
+  /// Encodes the last word of a text.
   ///
-  /// @param count how many of `eight` are text, 0 to 7
+  /// @param count how many bytes of `eight` belong to the text, from 0 to 7
   static long last(long eight, int count) {
     return (Long.reverseBytes(eight) & ~(-1L >>> (Byte.SIZE * count))) | count;
   }
 
-  /// The word at `from` of text that ends before `to`.
+  /// Encodes the word that starts at `from`, in a text that ends before `to`.
   ///
   /// @param fold whether lower case counts as upper case
   static long at(byte[] bytes, int from, int to, boolean fold) {

@@ -1,11 +1,11 @@
 package dev.millrace.instructions.sort;
 
-/// A number with a unit, such as `2K` or `1.5G`, as `sort -h` reads it. It compares the sign and
-/// the unit first, and then the number, whatever its size. So both `1023K` and `1025K` come before
-/// `1M`. The unit of a zero is ignored.
+/// The sort key for `sort -h`: a number with a unit, such as `2K` or `1.5G`. It compares the sign
+/// and the unit first, and then the number, whatever its size. So both `1023K` and `1025K` come
+/// before `1M`. The unit of a zero is ignored.
 ///
-/// The first word is the unit, which is negated for a negative number. The words of the number
-/// follow.
+/// Like every [SortKey], it is encoded as 64-bit *words*. The first word is the unit, which is
+/// negated for a negative number. The words of the number follow.
 ///
 /// @param number the key of the number before the unit
 /// @param fold whether lower case counts as upper case. Then `m` is a unit; `k` always is

@@ -38,7 +38,8 @@ final class Landlock implements AutoCloseable {
   private final long handled;
   private final int ruleset;
 
-  /// A rule refers to an inode. In `/proc` and FUSE, a path keeps its inode only while it is open.
+  /// The files that are kept open until the ruleset is closed. A rule refers to an inode, and in
+  /// `/proc` and FUSE, a path keeps its inode only while it is open.
   private final List<Integer> descriptors = new ArrayList<>();
 
   Landlock(int abi) throws IOException {
@@ -71,9 +72,9 @@ final class Landlock implements AutoCloseable {
         ruleset -> Native.call("close", ruleset));
   }
 
-  /// Some kernels of RHEL 9 report version 6, but reject its signal scope. With version 5, the
-  /// seccomp filter refuses signals instead. Other failures, such as a lack of memory, don't lower
-  /// the version.
+  /// Returns the ABI version to use, given the one that the kernel reports. Some kernels of RHEL 9
+  /// report version 6, but reject its signal scope. Version 5 is then used, and the seccomp filter
+  /// denies signals instead. Other failures, such as a lack of memory, don't lower the version.
   ///
   /// @param create returns the descriptor of a ruleset for an ABI version, or the negated `errno`
   static int usableAbi(int reported, IntUnaryOperator create, IntConsumer close) {

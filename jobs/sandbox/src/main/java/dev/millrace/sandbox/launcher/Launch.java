@@ -6,14 +6,15 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/// One program that the launcher is asked to start, with an empty environment.
+/// The node's request to the launcher process ([LauncherMain]) to start one sandboxed program, with
+/// an empty environment.
 ///
 /// @param streams the paths of the pipes for standard input, output and error
 /// @param user the user and group to switch to, or [#SAME_USER]
 /// @param landlockAbi the version of Landlock to use; 0 applies neither Landlock nor the filter
 /// @param filter the path of the seccomp program
 /// @param readable the files and folders that the program can read and execute
-/// @param writable those that it can also change
+/// @param writable the files and folders that it can also change
 public record Launch(
     List<String> command,
     List<String> streams,

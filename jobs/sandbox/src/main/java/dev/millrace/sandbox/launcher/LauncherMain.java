@@ -17,7 +17,9 @@ import java.nio.file.Path;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
-/// Starts one program after another, each in a Landlock domain of its own. See decision 212.
+/// The main class of the *launcher*, a small helper JVM that starts sandboxed programs for the node
+/// on machines without namespaces. It runs one program after another, each in a Landlock domain of
+/// its own. See decision 212.
 ///
 /// The launcher adopts orphans, so its descendants are exactly the processes of the current
 /// program. It kills them when the program exits, and when its own standard input closes because
@@ -62,7 +64,7 @@ public final class LauncherMain {
     } catch (EOFException _) {
       // The node no longer needs this launcher.
     } finally {
-      killAll(); // The hook needs a new thread, which the machine may refuse.
+      killAll(); // The shutdown hook needs a new thread, which may fail to start.
     }
   }
 

@@ -48,7 +48,7 @@ final class Native {
     }
   }
 
-  /// Returns the result of a [#call], unless the call failed.
+  /// Returns the result of a [#call], or throws an `IOException` if it is an error.
   static int check(String what, int result) throws IOException {
     if (result < 0) {
       throw new IOException(what + " failed with errno " + -result);

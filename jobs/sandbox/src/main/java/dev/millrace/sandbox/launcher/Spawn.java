@@ -27,7 +27,8 @@ import org.jspecify.annotations.Nullable;
 final class Spawn {
   private static final boolean X86 = "amd64".equals(System.getProperty("os.arch"));
 
-  // The C library's wrappers of these calls would change every thread.
+  // These are invoked as raw system calls, because the C library's wrappers would change every
+  // thread.
   private static final int SETGROUPS = X86 ? 116 : 159;
   private static final int SETRESGID = X86 ? 119 : 149;
   private static final int SETRESUID = X86 ? 117 : 147;

@@ -13,7 +13,7 @@ enum CellType {
   TIMESTAMPTZ,
   VARCHAR;
 
-  /// The narrowest type that holds the values of both.
+  /// Returns the narrowest type that can hold the values of both types.
   CellType and(CellType other) {
     if (this == other || other == UNKNOWN) {
       return this;

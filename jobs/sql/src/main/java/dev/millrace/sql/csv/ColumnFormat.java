@@ -6,9 +6,11 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// Describes how the values of one column are written in one file.
+/// Describes how the values of one column are written in one CSV file.
 ///
-/// @param plain whether a [DirectScan] can read the column's cells
+/// @param mark the decimal mark
+/// @param order the order of day, month and year in dates
+/// @param plain whether DuckDB can read the cells without conversion, in a [DirectScan]
 /// @param filled whether the column has no empty cells
 /// @param trimmed whether spaces and single quotes around text values are removed
 /// @param longIntegers whether converting to DOUBLE would change some of the column's integers

@@ -13,7 +13,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/// Infers the type and format of a column from its cells in one file. Not thread-safe.
+/// Infers the type and format of a column from its cells in one CSV file or workbook. If the cells
+/// are ambiguous, as `1,234` or `01/02/2024` can be, the resulting [ColumnFormat] carries a
+/// question for the user. Not thread-safe.
 final class ColumnSurvey {
   /// After this many text values, further cells can't change the column's type or notes.
   private static final int ENOUGH_TEXTS = 20;
@@ -21,8 +23,9 @@ final class ColumnSurvey {
   private static final Pattern WITH_UNIT =
       Pattern.compile("\\p{Sc} ?-?[\\d.,]+|-?[\\d.,]+(?: ?[%\\p{Sc}]| [\\p{L}°/]{1,6})");
 
-  /// Matches number formats that a workbook's numeric cells never have. Such a cell must be text,
-  /// and converting it would make the code `250.10` equal to `250.1`.
+  /// Matches numbers with trailing zeros after the point, or with an exponent. A workbook's numeric
+  /// cells are never read in these forms, so such a cell was stored as text. Converting it would
+  /// make the code `250.10` equal to `250.1`.
   private static final Pattern NUMBER_AS_TEXT = Pattern.compile(".*(?:\\.(?:\\d*0)?|[eE].*)");
 
   private final CsvFile file;
@@ -116,7 +119,8 @@ final class ColumnSurvey {
         : date.offset().isPresent() ? CellType.TIMESTAMPTZ : CellType.TIMESTAMP;
   }
 
-  /// Whether this line has the only text in a column of numbers or dates.
+  /// Whether the column consists of numbers or dates, except for a single text cell in the given
+  /// line.
   boolean hasOnlyTextIn(long line) {
     return values > 0 && texts == 1 && firstTextLine == line;
   }
@@ -126,6 +130,8 @@ final class ColumnSurvey {
     return type.numeric() ? numbers.provenMark() : Optional.empty();
   }
 
+  /// Whether every cell could be a list of the options ticked on a form, such as `2` or `1,3`,
+  /// instead of a number.
   boolean mayBeLists() {
     return numbers.mayBeLists();
   }
@@ -136,6 +142,8 @@ final class ColumnSurvey {
   }
 
   /// Decides how the column is read.
+  ///
+  /// @param others what the table's other cells show about the decimal mark
   ColumnFormat decide(NumberSurvey.Marks others) {
     if (type.numeric()) {
       return numbers(others);

@@ -10,7 +10,7 @@ import java.io.InputStream;
 public final class Compression {
   private Compression() {}
 
-  /// The value of DuckDB's option `compression`.
+  /// Returns the value of DuckDB's `compression` option for a file.
   static String of(Source file) {
     return TableFile.isGzip(file) ? "gzip" : TableFile.isZstd(file) ? "zstd" : "none";
   }

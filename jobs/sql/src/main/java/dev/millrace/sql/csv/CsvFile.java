@@ -23,9 +23,11 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
-/// Reads the header and rows of one delimited text file or workbook. No data row is skipped unless
-/// the user's answers request it. Any ambiguity is reported as an [UnreadableTableException] that
-/// contains a question. Not thread-safe.
+/// Reads the header and rows of one delimited text file or workbook for a SQL query. No data row is
+/// skipped unless the user's `--answer` options ([Answers]) request it. Not thread-safe.
+///
+/// Any ambiguity is reported as a question for the user. The exception type is
+/// [UnreadableTableException], because the table reader is shared with the analysis of recordings.
 final class CsvFile {
   /// Matches the garbled text that results from decoding Cyrillic, Greek, East Asian or Polish
   /// words as Windows-1252.

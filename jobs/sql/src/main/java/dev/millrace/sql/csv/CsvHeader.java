@@ -17,7 +17,8 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/// The column names of a file, and the line after which its data begins.
+/// The column names of a CSV file, and the line after which its data begins. If it is unclear which
+/// row is the header, the query stops and asks the user.
 ///
 /// @param written the header's cells as written; empty if the file has no header
 /// @param names the column names, made unique regardless of case
@@ -90,8 +91,9 @@ record CsvHeader(List<String> written, List<String> names, long lastLine) {
         .findFirst();
   }
 
-  /// Whether a row that does not recur has a missing cell above a column of numbers or dates. The
-  /// first column is ignored, because it may be an unnamed index.
+  /// Whether a row looks like data with a missing value: it has an empty cell above a column of
+  /// numbers or dates, and isn't repeated later as a header might be. The first column is ignored,
+  /// because it may be an unnamed index.
   private static boolean lacksValues(Rows.Line row, List<Rows.Line> rows) {
     List<List<String>> data = after(row, rows).toList();
     return !data.contains(row.cells())

@@ -33,11 +33,14 @@ import java.util.function.BiConsumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/// CSV files and workbooks as one table, whose columns are matched by name. Each file has its own
-/// dialect. Not thread-safe. See decision 123.
+/// Presents CSV files and workbooks to the SQL engine (DuckDB) as one table, whose columns are
+/// matched by name. Each file has its own dialect. Not thread-safe. See decision 123.
 ///
-/// A large, plain file gets a [DirectScan]. Every other file is read twice: first for the types,
-/// and then to send its rows to the engine in one standard form.
+/// Each file is first *surveyed*, which means scanned to infer its column types. A large file in a
+/// plain format is surveyed from its first rows, and then read by DuckDB itself (see [DirectScan]).
+/// Every other file is surveyed in full, and then read again to send its rows to the engine in one
+/// standard form. If the data is ambiguous, the query fails with a question (a *doubt*), which the
+/// user resolves with `--answer`.
 public final class CsvTable {
   private static final long LARGE_BYTES = ByteUnits.MIB;
   private static final long SAMPLE_ROWS = 2000;

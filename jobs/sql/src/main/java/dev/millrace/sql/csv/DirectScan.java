@@ -18,9 +18,9 @@ import java.util.stream.IntStream;
 /// Builds the SQL with which DuckDB reads a large CSV file directly, using the types inferred from
 /// its first rows.
 ///
-/// DuckDB reads all cells as text. Each cell that the query uses must then be in the plain form of
-/// its type, or the query fails with [#MISFIT]. This ensures that a fraction later in the file is
-/// not rounded, and that a later `007` does not become 7.
+/// DuckDB reads all cells as text. Each cell that the query uses must then be written in the
+/// standard notation for its type, or the query fails with [#MISFIT]. This ensures that a fraction
+/// later in an integer column is not rounded, and that a later `007` does not become 7.
 final class DirectScan {
   static final String MISFIT = "a row differs from the first rows";
 
@@ -30,7 +30,7 @@ final class DirectScan {
 
   private static final String FAIL = "error('" + MISFIT + "')";
 
-  /// DOUBLE holds every integer below 2^53.
+  /// The condition that an integer is exact as a DOUBLE, which holds below 2^53.
   private static final String EXACT = "abs($v) < 9007199254740992";
 
   private DirectScan() {}
@@ -101,7 +101,8 @@ final class DirectScan {
                 isData(survey)));
   }
 
-  /// Names the columns `c0`, `c1` and so on.
+  /// Returns the `columns` argument of `read_csv` for these types, with the columns named `c0`,
+  /// `c1` and so on.
   static String declaration(List<CellType> types) {
     return IntStream.range(0, types.size())
         .mapToObj(i -> "c" + i + ": '" + types.get(i).sql() + "'")
@@ -154,7 +155,8 @@ final class DirectScan {
         .forEach(name -> labels.addAll(List.of(name, '\uFEFF' + name)));
     String whole =
         filled.stream().limit(2).map(cell -> cell + " IS NOT NULL").collect(joining(" AND "));
-    // Most rows pass the first branch, and each further one costs a tenth of the scan.
+    // Most rows pass the first branch. Each further branch that is evaluated adds about a tenth to
+    // the scan time.
     return "CASE WHEN c0 < %s AND %s THEN true WHEN %2$s AND NOT coalesce(%s, false) THEN true ELSE %s END"
         .formatted(SqlQuotes.string(Collections.min(labels)), whole, isAmong("c0", labels), FAIL);
   }

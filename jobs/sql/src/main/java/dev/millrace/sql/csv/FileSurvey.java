@@ -11,11 +11,13 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.BiFunction;
 
-/// The result of scanning one file to infer the formats of its columns.
+/// The result of scanning one CSV file or workbook to infer the formats of its columns, including
+/// whether numbers use a point or a comma as the decimal mark.
 ///
 /// @param whole whether all rows were scanned, instead of a sample
 /// @param marks the decimal marks that are unambiguous, by column position
-/// @param byListsOnly whether all the columns in `marks` might contain lists instead of decimals
+/// @param byListsOnly whether the evidence in `marks` is weak, because cells such as `1,3` in all
+///   those columns might be lists instead of decimals
 /// @param unclear the columns whose decimal mark may have to be inferred from other files, by
 ///   position
 record FileSurvey(
@@ -96,7 +98,8 @@ record FileSurvey(
     return CsvHeader.key(file.header().names().get(position));
   }
 
-  /// Returns, for each of these columns, its position in the file, or -1.
+  /// Returns the position in this file of each of the table's columns, or -1 for one that the file
+  /// lacks.
   int[] positions(List<TableColumn> ofTable) {
     List<String> keys = file.header().names().stream().map(CsvHeader::key).toList();
     return ofTable.stream()

@@ -41,10 +41,11 @@ final class NumberSurvey {
   private boolean onlyAddresses = true;
   private boolean onlyLists = true;
 
-  /// Whether a cell is a whole number of three digits.
+  /// Whether any cell is a three-digit integer.
   private boolean hundreds;
 
-  /// How many groups of three digits each cell has; 0 before the first, and -1 when they differ.
+  /// The number of three-digit groups in each cell, as in `555.123.456`. It is 0 before the first
+  /// cell, and -1 if the cells differ or have another form.
   private int triples;
 
   NumberSurvey(String separator) {
@@ -120,7 +121,8 @@ final class NumberSurvey {
     return onlyLists;
   }
 
-  /// Whether other cells of the table have to decide the mark.
+  /// Whether the column's own cells fit either decimal mark, so that other columns or files must
+  /// decide.
   boolean isUnclear() {
     return unclear.count() > 0 && points.count() + commas.count() == 0;
   }
@@ -151,9 +153,9 @@ final class NumberSurvey {
     if (pointElsewhere) {
       return Optional.of('.');
     }
-    // Another column with commas may contain lists, so also require a semicolon separator. If that
-    // column does look like lists, it does not outweigh `521` next to `2,722`, which suggests
-    // thousands.
+    // Other columns with commas may contain lists, so also require a semicolon separator. If they
+    // do look like lists, and this column has both `521` and `2,722`, the comma more likely groups
+    // thousands, so ask.
     boolean weak = others.byListsOnly() && hundreds;
     return separator.equals(";") && !weak ? Optional.of(',') : Optional.empty();
   }

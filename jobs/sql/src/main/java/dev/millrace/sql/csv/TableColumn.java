@@ -5,11 +5,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/// A column of a table, merged across all of the table's files.
+/// A column of a SQL table that is read from CSV files, with its type merged across all of the
+/// files.
 ///
 /// @param files the number of files that have the column
 /// @param mixed whether its types in different files have no common type other than text
-/// @param doubt see [ColumnFormat#doubt]
+/// @param doubt the question to ask the user if a query reads the column, when its format is
+///   ambiguous (see [ColumnFormat#doubt])
 record TableColumn(String name, CellType type, int files, boolean mixed, Optional<String> doubt) {
   TableColumn and(TableColumn other) {
     CellType both = type.and(other.type);

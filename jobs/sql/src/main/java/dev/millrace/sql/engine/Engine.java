@@ -78,7 +78,7 @@ public final class Engine {
     response();
   }
 
-  /// Sets the variable of a parameter.
+  /// Sets the DuckDB variable that holds a query parameter's value.
   public void bind(Parameter parameter) throws IOException {
     String set = "SET VARIABLE " + SqlQuotes.identifier(parameter.variable()) + " = ";
     if (parameter.value().isEmpty()) {
@@ -96,7 +96,7 @@ public final class Engine {
     response();
   }
 
-  /// The columns of a table, or of a query in parentheses.
+  /// Returns the columns of a table, or of a query in parentheses.
   public List<Column> describe(String table) throws IOException {
     request(EngineMain.EXECUTE, "DESCRIBE FROM " + table);
     return response();

@@ -16,7 +16,8 @@ import org.duckdb.DuckDBConnection;
 
 /// Builds the command line and the set of files needed to start an [EngineMain] in the sandbox.
 public final class EngineProcess {
-  /// The memory of the JVM and of DuckDB's code, which DuckDB does not count.
+  /// The memory used by the JVM and DuckDB's own code, which doesn't count toward DuckDB's
+  /// `memory_limit`.
   private static final long OVERHEAD_BYTES = 96 * ByteUnits.MIB;
 
   private static final String JAVA =
@@ -25,7 +26,8 @@ public final class EngineProcess {
       "/usr/bin/env SLURM_CPUS_ON_NODE=1 SLURM_MEM_PER_NODE=1G"
           + " /program/java/bin/java -Xmx64m -Xms16m -Xss8m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:CICompilerCount=1"
           + " -XX:-UsePerfData -XX:+DisplayVMOutputToStderr -Xlog:disable -Duser.timezone=UTC -Djava.io.tmpdir=. --enable-native-access=ALL-UNNAMED"
-          // Otherwise the driver loads the flight recorder, which takes a third of the start.
+          // Otherwise the driver loads the flight recorder, which takes a third of the startup
+          // time.
           + " --limit-modules=java.sql";
 
   private static final List<String> SWITCHED_OFF =

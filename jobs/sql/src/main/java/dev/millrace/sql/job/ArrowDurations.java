@@ -15,10 +15,12 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 
-/// Finds the durations in a Parquet file. Parquet has no such type: pandas and polars write
-/// integers, and keep their unit in an Arrow schema in the footer, which DuckDB ignores.
+/// Finds the columns of a Parquet file that hold durations. Parquet has no such type: pandas and
+/// polars write integers, and keep their unit in an Arrow schema in the footer, which DuckDB
+/// ignores.
 ///
-/// That schema is a FlatBuffer, see `Message.fbs` and `Schema.fbs` of the Arrow format. Used once.
+/// That schema is a FlatBuffer; see `Message.fbs` and `Schema.fbs` of the Arrow format. An instance
+/// parses one schema.
 final class ArrowDurations {
   /// The Arrow schema's metadata key as encoded in Thrift's compact protocol, up to the length of
   /// its value.

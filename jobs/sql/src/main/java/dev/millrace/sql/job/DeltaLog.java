@@ -36,10 +36,13 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/// Replays the transaction logs of Delta tables to find their current files, since a table's folder
-/// also holds files that have been replaced. See the actions `add`, `remove`, `metaData`,
-/// `protocol` and `sidecar` in "Delta Transaction Log Protocol". An instance handles one table name
-/// in a query.
+/// Replays the transaction logs of Delta Lake tables to find their current files, since a table's
+/// folder also holds files that have been replaced. See the actions `add`, `remove`, `metaData`,
+/// `protocol` and `sidecar` in "Delta Transaction Log Protocol".
+///
+/// An instance handles one table name in a SQL query. That name is a path or pattern, which may
+/// select a whole Delta table, part of one, or several. A *root* is a Delta table's folder, and a
+/// file's *label* is its path as a job input.
 final class DeltaLog {
   private static final Pattern LOG = Pattern.compile("(?s)(.*/|)_delta_log/.*");
 
@@ -85,7 +88,8 @@ final class DeltaLog {
   /// @throws UnreadableTableException if a log uses features that this class does not support
   List<Source> currentFiles(List<Source> files) throws IOException {
     List<Source> current = new ArrayList<>(files);
-    // An outer table comes first, and leaves out any table in its folder, as other readers do.
+    // An outer table is processed first, and excludes any table nested in its folder, as other
+    // Delta readers do.
     for (var log : logsByRoot.entrySet()) {
       String root = log.getKey();
       List<Source> own = current.stream().filter(file -> mayBelong(file, root)).toList();
@@ -117,7 +121,7 @@ final class DeltaLog {
         : current;
   }
 
-  /// Whether the name selects only Delta tables, and none of their current files.
+  /// Whether the query's table name selects only Delta tables, and none of their current files.
   boolean hasNoRows() {
     return empty;
   }
@@ -126,7 +130,8 @@ final class DeltaLog {
     return !columns.isEmpty();
   }
 
-  /// Whether a file is in the table's log, or is a Parquet file that no inner table is closer to.
+  /// Whether a file may belong to the table at `root`: it is in that table's log, or it is a
+  /// Parquet file whose nearest enclosing Delta table is that one.
   private boolean mayBelong(Source file, String root) {
     return file.name().startsWith(root + DeltaNames.LOG)
         || (isData(file)
@@ -164,7 +169,10 @@ final class DeltaLog {
     return false;
   }
 
-  /// @param part the folder in the table that the name refers to
+  /// Removes from `files` those under `root` that are not in the table's current version, and
+  /// checks that no current file is missing.
+  ///
+  /// @param part the folder within the table that the query refers to
   private void keepLiveFiles(String root, Snapshot snapshot, String part, List<Source> files) {
     requireSupported(root, snapshot);
     declare(root, snapshot.schema(), snapshot.metadata().path("partitionColumns"));
@@ -191,8 +199,9 @@ final class DeltaLog {
     return file.name().endsWith(".parquet") && !LOG.matcher(file.name()).matches();
   }
 
-  /// Returns the folder within the table that the query refers to. `'{}'` names no folder, so in
-  /// that case it is derived from the input files.
+  /// Returns the folder within the table that the query refers to. The placeholder `'{}'`, which
+  /// stands for the job's inputs, names no folder, so in that case it is derived from the input
+  /// files.
   private String namedPart(String root, List<Source> files) {
     String common =
         KeyPaths.commonParent(

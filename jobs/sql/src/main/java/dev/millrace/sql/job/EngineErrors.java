@@ -21,14 +21,15 @@ import java.util.regex.Pattern;
 final class EngineErrors {
   private static final int MAX_CHARS = 800;
 
-  /// What the driver puts before the message.
+  /// Matches the prefix that the JDBC driver adds to DuckDB's message.
   private static final Pattern WRAPPER =
       Pattern.compile("^[\\w.: ]*?pending query result\\s*Error: ");
 
   /// Matches the line that DuckDB quotes and the carets below it.
   private static final Pattern EXCERPT = Pattern.compile("(?m)^LINE \\d+: (.*)\\n( *)(\\^+)");
 
-  /// The most common mistakes in plain words.
+  /// Patterns for the most common mistakes in queries, each with a plain explanation that replaces
+  /// DuckDB's message.
   private static final List<Map.Entry<Pattern, String>> MISTAKES =
       List.of(
           mistake(

@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import dev.millrace.tables.Source;
 import dev.millrace.tables.TableFile;
 
-/// How a file of a table is read.
+/// The format in which an input file of a SQL query is read.
 enum FileFormat {
   /// Text with any separator, or a workbook.
   CSV,

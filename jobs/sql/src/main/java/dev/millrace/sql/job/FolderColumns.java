@@ -24,7 +24,8 @@ final class FolderColumns {
 
   private final Map<String, String> declared;
 
-  /// @param declared the types that a schema gives to some of the columns
+  /// @param declared the SQL types of the partition columns that a Delta table's schema declares,
+  ///   by name
   FolderColumns(List<String> paths, Map<String, String> declared) {
     this.declared = declared;
     for (String path : paths) {
@@ -80,7 +81,8 @@ final class FolderColumns {
     if (values.stream().allMatch(it -> it.matches("0|-?[1-9]\\d{0,17}"))) {
       return "BIGINT";
     }
-    // As numbers, the versions 1.10 and 1.1 would be equal.
+    // Use DOUBLE only if no value would change: as numbers, the versions 1.10 and 1.1 would be
+    // equal.
     if (values.stream()
             .allMatch(it -> it.matches("(?=.{1,16}$)-?(?:0|[1-9]\\d*)(?:\\.(?:0|\\d*[1-9]))?"))
         && values.stream().map(Double::valueOf).distinct().count() == values.size()) {

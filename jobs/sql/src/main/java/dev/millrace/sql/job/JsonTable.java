@@ -35,8 +35,9 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/// JSON files as one table. DuckDB reads them, and this class checks the types that it chooses. Not
-/// thread-safe.
+/// Presents JSON files as one table in a SQL query. DuckDB reads the files, and this class checks
+/// that the types it infers don't change any values. Files whose types agree are read together, as
+/// one [TablePart]. Not thread-safe.
 final class JsonTable {
   private static final int SAMPLE_TOKENS = 20_000;
   private static final String DAY = "\\d{4}-\\d\\d-\\d\\d";
@@ -49,8 +50,9 @@ final class JsonTable {
   private static final Pattern UNCLEAR_TIME =
       Pattern.compile("\\d\\d?[-/.]\\d\\d?[-/.]\\d{1,4}[T ]\\d\\d?:.*");
 
-  /// A SQL condition that is true if the text `$` is an integer which is neither exactly a DOUBLE
-  /// nor the shortest decimal form of one.
+  /// A SQL condition that is true if converting an integer to DOUBLE would lose digits: the integer
+  /// is neither exactly a DOUBLE nor the shortest decimal form of one. `$` stands for the integer's
+  /// text.
   private static final String LOSES_DIGITS =
       "CASE WHEN strlen($) > 15 AND regexp_full_match($, '-?\\d+') THEN printf('%.0f', $::DOUBLE) <> $"
           + " AND rtrim(regexp_replace($::DOUBLE::VARCHAR, '\\.|e.*', '', 'g'), '0') <> rtrim($, '0') END";

@@ -13,7 +13,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 
-/// Finds the files of a table that may repeat the rows of another file in their folder.
+/// Finds files that may be copies of another file in the same folder, such as `a.csv.bak` or `a
+/// (1).csv`. A SQL query over the folder would count their rows twice.
 final class LikelyCopies {
   private static final int COMPARED_BYTES = 1 << 16;
 
@@ -32,7 +33,7 @@ final class LikelyCopies {
 
   private LikelyCopies() {}
 
-  /// Returns a map from the label of each likely copy to the label of its original.
+  /// Returns a map from the name of each likely copy to the name of its original.
   static Map<String, String> find(List<Source> files) {
     Map<String, String> originals = new TreeMap<>();
     Map<String, Source> byStem = new HashMap<>();

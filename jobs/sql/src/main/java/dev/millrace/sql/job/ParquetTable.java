@@ -25,7 +25,11 @@ final class ParquetTable {
   private static final long MICROS_PER_SECOND = 1_000_000;
   private static final String WIDE_DECIMAL = "wide";
 
-  /// @param durations see [ArrowDurations#of]
+  /// A Parquet file of the table.
+  ///
+  /// @param label the file's name in the query
+  /// @param durations the number of units per second in each duration column, from
+  ///   [ArrowDurations#of]
   private record Member(String label, Map<List<String>, Long> durations) {}
 
   private final Engine engine;
@@ -115,6 +119,8 @@ final class ParquetTable {
         .toList();
   }
 
+  /// Returns the table's parts, each of which reads one group of files whose types agree.
+  ///
   /// @param pathColumn the name of an extra column that holds the [StoredName#path] of each row's
   ///   file
   List<TablePart> parts(Optional<String> pathColumn) throws IOException {

@@ -25,7 +25,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 
-/// The inputs of a query, by their labels. Thread-safe.
+/// The input files of a SQL query's task, indexed by *label*, which is a file's full `mr://` name
+/// or its path on the client. It finds the files that each name in the query refers to.
+/// Thread-safe.
 final class QueryInputs {
   private final Map<String, Input> byLabel = new TreeMap<>();
   private final Map<String, String> heads = new ConcurrentHashMap<>();
@@ -77,8 +79,9 @@ final class QueryInputs {
     return byLabel.values().stream().filter(file -> name.selects(file.name()));
   }
 
-  /// Returns the sorted labels of the analysis results that a name matches alongside other files.
-  /// They are excluded, because they repeat the rows of their recordings.
+  /// Returns the sorted labels of the files that a name matches but that were written by `millrace
+  /// analyse`. Such results are excluded if the name also matches other files, because they repeat
+  /// the rows of the analysed recordings.
   Set<String> resultsLeftOut(StoredName name) {
     List<String> labels = matching(name).map(Input::name).toList();
     Set<String> results = new TreeSet<>();

@@ -18,8 +18,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/// Runs one query in an engine. Each file name that the query uses as a table becomes a view with
-/// that name. An instance is used once.
+/// Runs one query in an [Engine], which is a DuckDB process in the sandbox. Each file name that the
+/// query uses as a table becomes a view with that name. An instance is used once.
 final class QueryRun {
   private final Query query;
   private final QueryText text;

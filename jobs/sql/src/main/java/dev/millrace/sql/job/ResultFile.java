@@ -16,8 +16,8 @@ import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
-/// The result of a query as a scratch file of the engine. Nothing leaves the engine before the
-/// query has succeeded.
+/// Writes a query's result to a scratch file in the sandboxed DuckDB process, and then copies that
+/// file to the task's output. Nothing is output until the query has succeeded.
 final class ResultFile {
   private static final String PATH = Engine.SCRATCH + "result";
 

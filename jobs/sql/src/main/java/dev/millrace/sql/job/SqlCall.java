@@ -22,15 +22,17 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// One task that runs a query over all inputs.
+/// Runs a SQL query as a single task that reads all of the job's inputs, using DuckDB in the
+/// sandbox.
 ///
-/// @param runner absent until a worker provides it
+/// @param runner starts the sandboxed process. It is empty until a worker provides it
 record SqlCall(Query query, QueryText text, Optional<Subprocess.Runner> runner) implements Call {
   private static final int MAX_INPUTS = 10_000;
 
   /// The total input size up to which a single thread and in-memory scratch space are fastest.
   private static final long SMALL_BYTES = 4 * ByteUnits.MIB;
 
+  /// The amount of allowed memory per DuckDB thread, which determines the number of threads.
   private static final long THREAD_BYTES = 256 * ByteUnits.MIB;
 
   @Override

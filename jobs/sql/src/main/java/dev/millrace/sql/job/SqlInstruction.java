@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Runs a query over the inputs of its job. See decision 122.
+/// The built-in `sql` program, which runs a query over the inputs of its job. See decision 122.
 public final class SqlInstruction implements Instruction {
   private static final InstructionInfo INFO =
       new InstructionInfo(
@@ -50,7 +50,8 @@ public final class SqlInstruction implements Instruction {
     return INFO;
   }
 
-  /// This number also increases with each new version of DuckDB.
+  /// Returns the version of this program's behaviour, which keeps older results from being reused.
+  /// It must also be increased with each new version of DuckDB.
   @Override
   public long semantics() {
     return 5;

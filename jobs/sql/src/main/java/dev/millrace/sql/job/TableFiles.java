@@ -24,7 +24,10 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
-/// Decides which of the files that a name matches belong to its table.
+/// Decides which of the files that a folder or pattern in a SQL query matches belong to its table.
+/// It leaves out files such as READMEs and temporary files, with a note. If a file is doubtful, the
+/// query stops with a question, which is thrown as a [UnreadableTableException] and settled with
+/// `--answer`.
 record TableFiles(StoredName name, Answers answers, Consumer<String> notes) {
   /// Matches the marker files that Spark, Hadoop and desktop systems leave next to a table's files.
   private static final Pattern MARKER =

@@ -7,14 +7,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/// A group of a table's files that are read together, because their column types agree.
+/// A group of a SQL table's files that are read together, because their column types agree.
 ///
-/// @param file the label of the first file, for use in messages
+/// @param file the name of the first file, for use in messages
 /// @param select the query for the group's rows
-/// @param doubted the lower-case names of the columns that may raise a question when they are read
+/// @param doubted the lower-case names of the ambiguous columns. Reading such a column may stop the
+///   query with a question for the user
 record TablePart(String file, String select, Set<String> doubted) {
-  /// Packs files into a small number of groups, such that each path has only one kind of value
-  /// within a group.
+  /// Packs files into a small number of groups, such that each column or nested field has only one
+  /// type within a group.
   ///
   /// @param files the files, keyed by the [SqlType#kinds] of their rows
   static <T> List<List<T>> groups(Map<Map<List<String>, String>, List<T>> files) {

@@ -152,6 +152,8 @@ final class TableViews {
     return csvTables.stream().anyMatch(table -> table.mayNeedFullScan(failure));
   }
 
+  /// Returns the query for the rows of all files, which may have different formats.
+  ///
   /// @param listed whether a Delta log confirms that the files form one table
   private String union(TableFiles choice, List<Source> files, Optional<String> path, boolean listed)
       throws IOException {

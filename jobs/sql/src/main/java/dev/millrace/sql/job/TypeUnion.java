@@ -20,16 +20,17 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
-/// Builds the union of a table's parts when their types differ, so that no value changes without a
-/// note or a question. The rules below apply both to columns and to nested values. An instance is
-/// used once. See decision 198.
+/// Builds the SQL union of a table's parts (groups of files) when their column types differ. No
+/// value may change silently: either the user gets a note, or the query stops with a question that
+/// `--answer types=…` settles. The rules below apply both to columns and to nested values. An
+/// instance is used once. See decision 198.
 ///
-/// | the parts have | the table has |
+/// | If the parts have | The result is |
 /// |---|---|
 /// | no values, and another type | the other type |
-/// | numbers of several types | the widest type, and a question at a value that it does not hold |
-/// | dates and timestamps | timestamps, and a question if no unit holds all values |
-/// | binary data, and another type | text, and a question at a value that needs escapes |
+/// | numbers of several types | the widest type, with a question if a value doesn't fit it |
+/// | dates and timestamps | timestamps, with a question if no unit holds all values |
+/// | binary data, and another type | text, with a question if a value needs escapes |
 /// | times with and without a zone | a question |
 /// | numbers, and texts that are all numbers | a question |
 /// | anything else | text, or JSON for nested values, with a note |

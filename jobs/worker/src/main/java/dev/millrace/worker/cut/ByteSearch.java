@@ -13,7 +13,7 @@ public final class ByteSearch {
 
   private ByteSearch() {}
 
-  /// The first index of `value`, or `to`.
+  /// Returns the first index of `value` in `from..to`, or `to` if there is none.
   public static int indexOf(byte[] bytes, int from, int to, char value) {
     int at = from;
     for (; at <= to - Long.BYTES; at += Long.BYTES) {

@@ -8,9 +8,10 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 
-/// Finds the boundaries of records that have a fixed number of lines. The bytes near a cut don't
-/// reveal the line number, so lines are counted from the start of the input. A job's tasks on one
-/// worker share their counts, so the worker scans each input about once. Thread-safe.
+/// Finds the boundaries of records that have a fixed number of lines, so that an input can be split
+/// between tasks without dividing a record. The bytes near a split point don't reveal the line
+/// number, so lines are counted from the start of the input. A job's tasks on one worker share
+/// their counts, so the worker scans each input about once. Thread-safe.
 final class CountedBoundaries implements RecordBoundaries {
   /// The distance in bytes between cached line counts.
   private static final long STEP_BYTES = 4 * ByteUnits.MIB;
@@ -19,7 +20,7 @@ final class CountedBoundaries implements RecordBoundaries {
   private final Optional<HeaderLinePrefix> linePrefix;
   private final int recordLines;
 
-  /// Holds, for each input, the number of lines before some positions.
+  /// Caches, for each input, the number of lines before each position that has been reached.
   private final Map<Integer, NavigableMap<Long, Long>> counts = new ConcurrentHashMap<>();
 
   CountedBoundaries(int headerLines, Optional<HeaderLinePrefix> linePrefix, int recordLines) {

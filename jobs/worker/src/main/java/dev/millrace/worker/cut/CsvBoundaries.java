@@ -6,14 +6,15 @@ import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
 import dev.millrace.program.Segment;
 
-/// Finds the CSV row boundary near a cut, without reading the input from its beginning.
+/// Finds the CSV row boundary near a point where an input is split between tasks, without reading
+/// the input from its beginning. The difficulty is that a line feed may be inside a quoted cell.
 ///
-/// Two scanners read the bytes before a line: one assumes that it starts inside quotes, and the
-/// other outside. If they end in the same state, that state is certain. One ordinary closing quote
-/// is enough for that. Otherwise the window grows. Once it reaches [#ROW_BYTES], a scanner is
-/// trusted if it is the only one with a plausible reading, as in a table without any quotes. The
-/// task before such a boundary reads its rows from their start, so it knows the true state and
-/// verifies the boundary ([RowCheck]).
+/// Two scanners read a window of bytes before a line: one assumes that the window starts inside
+/// quotes, and the other outside. If they end in the same state, that state is certain. One
+/// ordinary closing quote is enough for that. Otherwise the window grows. Once it reaches
+/// [#ROW_BYTES], a scanner is trusted if it is the only one with a plausible reading, as in a table
+/// without any quotes. The task before such a boundary reads its rows from their start, so it knows
+/// the true state and verifies the boundary ([RowCheck]).
 final class CsvBoundaries {
   /// The longest row with line breaks in its cells that is guaranteed to be handled correctly.
   static final long ROW_BYTES = ByteUnits.MIB;
@@ -30,6 +31,8 @@ final class CsvBoundaries {
 
   private CsvBoundaries() {}
 
+  /// Moves both ends of a segment (a task's byte range of one input) forward to row boundaries.
+  ///
   /// @throws MillraceException BAD_INPUT when the boundaries contradict each other
   static Rows move(Segment segment, InputBytes input) {
     long from = next(input, segment.offset()).position();
@@ -85,7 +88,9 @@ final class CsvBoundaries {
     return rowFrom(input, line, fromStart, true);
   }
 
-  /// @param scanner has read up to `line`
+  /// Returns the first row boundary at or after the line that begins at `line`.
+  ///
+  /// @param scanner a scanner that has read up to `line`
   private static Boundary rowFrom(
       InputBytes input, long line, CsvScanner scanner, boolean certain) {
     if (!scanner.quoted()) {

@@ -51,7 +51,7 @@ final class CsvScanner {
     return state == State.QUOTED;
   }
 
-  /// Whether text has followed a closing quote.
+  /// Whether the input was invalid, because other text has followed a closing quote.
   boolean malformed() {
     return malformed;
   }

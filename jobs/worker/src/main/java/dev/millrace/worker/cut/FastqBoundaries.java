@@ -47,7 +47,8 @@ final class FastqBoundaries implements RecordBoundaries {
         && (input.at(end) == '@' || input.at(end) == InputBytes.END);
   }
 
-  /// Three reads with one name are not a pair.
+  /// Whether a read is the second of a pair, which means that the previous read has the same name
+  /// and the one before that doesn't.
   private static boolean isSecondOfPair(InputBytes input, long read) {
     String name = name(input, read);
     long first = readBefore(input, read);

@@ -10,10 +10,11 @@ import dev.millrace.base.Text;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/// Distinguishes header lines from records by how they begin. Lines are bytes, read as ISO 8859-1.
-/// A byte order mark before a line is ignored. Immutable.
+/// Recognizes the header lines of a text file by their prefix, such as `#` in VCF or `@` in SAM.
+/// Lines are bytes, read as ISO 8859-1. A byte order mark before a line is ignored. Immutable.
 public final class HeaderLinePrefix {
-  /// The longest header. A draft genome has a line for each of its 100,000 contigs.
+  /// The maximum size of a header. It is large because a draft genome has a header line for each of
+  /// its 100,000 contigs.
   public static final int MAX_BYTES = (int) (16 * ByteUnits.MIB);
 
   public static final String BYTE_ORDER_MARK = "\u00ef\u00bb\u00bf";
@@ -49,7 +50,7 @@ public final class HeaderLinePrefix {
     return new HeaderLinePrefix(prefix, "");
   }
 
-  /// The mark of VCF or SAM, when a text begins with the header of one of them.
+  /// Returns `VCF` or `SAM` if the text begins with the header of that format.
   public static Optional<HeaderLinePrefix> ofFormat(String text) {
     if (text.startsWith(
         "##fileformat=VCF", text.startsWith(BYTE_ORDER_MARK) ? BYTE_ORDER_MARK.length() : 0)) {
@@ -80,13 +81,15 @@ public final class HeaderLinePrefix {
     return pattern.matcher(line).lookingAt();
   }
 
-  /// Allows cuts only before unmarked lines. A piece that began with a marked line would appear to
-  /// have a longer header.
+  /// Returns boundaries that allow an input to be split only before lines without the prefix.
+  /// Otherwise a task's input could begin with such a line, which would look like part of the
+  /// header.
   RecordBoundaries unmarkedLines() {
     return (input, line) -> !input.startsWith(line, prefixBytes);
   }
 
-  /// The length of the first lines of an input that begin with the prefix.
+  /// Returns the length in bytes of an input's header: its leading lines that begin with the
+  /// prefix.
   int length(InputBytes input) {
     long end = 0;
     long line =

@@ -7,9 +7,9 @@ import dev.millrace.program.Segment;
 import java.io.ByteArrayOutputStream;
 import java.util.function.ObjIntConsumer;
 
-/// Provides random access to the bytes and lines of one whole input. It caches one frame in a
-/// buffer that nothing else may use in the meantime. Its reads don't count as progress. Not
-/// thread-safe.
+/// Provides random access to the bytes and lines of one whole input file, for finding record
+/// boundaries. It caches one frame (the unit in which stored data is read) in a buffer that nothing
+/// else may use in the meantime. Its reads don't count as task progress. Not thread-safe.
 public final class InputBytes {
   /// What [#at] returns after the last byte.
   static final int END = -1;
@@ -28,7 +28,7 @@ public final class InputBytes {
     this.buffer = buffer;
   }
 
-  /// The input's position in the job.
+  /// Returns the input's index among the job's inputs.
   int number() {
     return segment.input();
   }

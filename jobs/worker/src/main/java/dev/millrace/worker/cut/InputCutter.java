@@ -14,9 +14,13 @@ import dev.millrace.program.Segment;
 import dev.millrace.program.TaskContext;
 import java.util.Optional;
 
-/// Adjusts the segments of a command's pieces so that they contain whole records. An input that
-/// can't be cut is treated as one large record, and belongs to the piece that has its first byte.
-/// One instance serves all tasks of a job. Thread-safe. See decision 50.
+/// Adjusts the input ranges of a shell command's tasks so that they contain whole records, such as
+/// CSV rows or FASTA sequences. The scheduler divides the input by size into *pieces*, each
+/// consisting of one *segment* per input file. This class moves each segment's ends to record
+/// boundaries, giving a [InputSlice].
+///
+/// An input that can't be cut is treated as one large record, and belongs to the piece that has its
+/// first byte. One instance serves all tasks of a job. Thread-safe. See decision 50.
 public final class InputCutter {
   private static final int MAX_HEADER_LINES = 100_000;
   private static final int MAX_RECORD_LINES = 1_000_000;
@@ -244,8 +248,8 @@ public final class InputCutter {
         all, 0, Optional.of(kind), kind.text(), true, length > 0, Optional.empty());
   }
 
-  /// Returns the input kind to report to the user, which the task with the input's first bytes
-  /// does. Nothing is reported for text that fits into one piece, or that is cut as the user
+  /// Returns the input kind to report to the user. Only the task that has the input's first bytes
+  /// calls this. Nothing is reported for text that fits into one piece, or that is cut as the user
   /// requested.
   private Optional<InputKind> kindToReport(Segment segment, InputSlice slice, InputBytes bytes) {
     InputKind kind = slice.kind().orElseThrow();

@@ -5,14 +5,16 @@ import dev.millrace.program.Segment;
 import java.util.Map;
 import java.util.Optional;
 
-/// The part of one input that a command receives.
+/// The part of one input file that a task passes to a shell command: the file's header, if it has
+/// one, followed by a range of whole records.
 ///
-/// @param segment a range of whole records
+/// @param segment the range of records
 /// @param headerBytes the length of the input's header, which is sent before the records
-/// @param kind empty if the input's kind wasn't detected
+/// @param kind the input's format, or empty if it wasn't detected
 /// @param lines whether the input consists of lines. If so, its last line needs a line feed before
 ///   another input follows
-/// @param alone whether the portion needs its own run of the command
+/// @param alone whether the command must be run separately for this portion, instead of on several
+///   portions together
 /// @param needsRun whether there is anything for the command to process
 /// @param check verifies the portion's end, if that isn't certain to be a record boundary
 public record InputSlice(
@@ -23,7 +25,7 @@ public record InputSlice(
     boolean alone,
     boolean needsRun,
     Optional<RowCheck> check) {
-  /// The mark of its header lines, when it is VCF or SAM with a header.
+  /// Returns the prefix that marks header lines, if the input is VCF or SAM and has a header.
   public Optional<HeaderLinePrefix> format() {
     if (headerBytes == 0) {
       return Optional.empty();
@@ -37,7 +39,7 @@ public record InputSlice(
     return segment.offset() > headerBytes;
   }
 
-  /// The header of its input, without any records.
+  /// Returns a portion that contains only the input's header, without any records.
   public InputSlice onlyHeader() {
     Segment header = new Segment(segment.input(), segment.label(), 0, headerBytes);
     return new InputSlice(header, headerBytes, kind, lines, alone, needsRun, Optional.empty());

@@ -8,8 +8,9 @@ import java.util.Arrays;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/// Detects the kind of an input from its name and its first bytes. All tasks of a job reach the
-/// same conclusion. Pure.
+/// Detects an input's format, such as CSV, FASTA or binary, from its name and its first bytes. This
+/// determines how the input may be split. The result is deterministic, so all tasks of a job reach
+/// the same conclusion.
 final class KindDetector {
   private static final int HEAD_BYTES = (int) (64 * ByteUnits.KIB);
   private static final int MAGIC_BYTES = 16;
@@ -43,7 +44,8 @@ final class KindDetector {
 
   private static final Pattern TABLE_NAME = Pattern.compile("(?is).*\\.[ct]sv");
 
-  /// Text has less than one control character in this many bytes. Random data has one in ten.
+  /// Input that isn't pure ASCII counts as binary if more than one byte in this many is a control
+  /// character. In random data, it is one in ten.
   private static final int CONTROL_SHARE = 25;
 
   private static final String SEPARATORS = ",;\t|";

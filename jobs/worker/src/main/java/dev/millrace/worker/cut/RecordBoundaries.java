@@ -4,9 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.millrace.program.Segment;
 
-/// Finds the positions in an input at which records begin. A record belongs to the segment that
-/// contains its first byte. The two segments on either side of a cut find the same boundary
-/// independently.
+/// Finds the positions in an input at which records begin, so that tasks receive whole records. A
+/// record belongs to the *segment* (a task's byte range of the input) that contains its first byte.
+/// The two tasks on either side of a cut find the same boundary independently.
 @FunctionalInterface
 public interface RecordBoundaries {
   RecordBoundaries LINES = (_, _) -> true;

@@ -2,8 +2,8 @@ package dev.millrace.worker.cut;
 
 import dev.millrace.program.Segment;
 
-/// Verifies that a segment ends on a CSV row boundary, using the bytes that are sent to the command
-/// anyway. Not thread-safe.
+/// Verifies that a task's range of a CSV file ends on a row boundary and not inside a quoted cell,
+/// using the bytes that are sent to the command anyway. Not thread-safe.
 public final class RowCheck {
   private final CsvScanner scanner = CsvScanner.atRow();
   private final Segment segment;
@@ -16,7 +16,7 @@ public final class RowCheck {
     this.guessed = guessed;
   }
 
-  /// Takes the next bytes of the segment.
+  /// Scans the next bytes of the range.
   public void take(byte[] bytes, int length) {
     scanner.scan(bytes, length);
   }

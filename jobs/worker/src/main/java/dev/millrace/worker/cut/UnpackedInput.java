@@ -16,9 +16,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// Presents whole inputs in decompressed form. Nothing is stored, so seeking backwards decompresses
-/// the input again from its beginning. An uncompressed input is passed through unchanged. Not
-/// thread-safe.
+/// Presents a task's input files in decompressed form, for `--unpack`. Nothing is stored, so
+/// seeking backwards decompresses the input again from its beginning. An uncompressed input is
+/// passed through unchanged. Not thread-safe.
 final class UnpackedInput implements PieceInput {
   /// A placeholder length that is longer than any input. [#read] finds the real end.
   private static final long UNKNOWN_BYTES = 1L << 50;
@@ -47,8 +47,11 @@ final class UnpackedInput implements PieceInput {
   private int opened = -1;
   private long position;
 
-  /// @param measure whether the segments need their true lengths
-  /// @throws MillraceException BAD_INPUT for an input that it can't decompress
+  /// Detects which inputs are compressed.
+  ///
+  /// @param measure whether to report true decompressed lengths, which costs an extra pass over
+  ///   each compressed input
+  /// @throws MillraceException BAD_INPUT for an input that is compressed in an unsupported format
   UnpackedInput(PieceInput input, Unpacker unpacker, boolean measure, TaskContext context) {
     this.input = input;
     this.unpacker = unpacker;

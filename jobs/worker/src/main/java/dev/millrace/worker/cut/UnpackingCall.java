@@ -18,10 +18,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 
-/// Wraps a call so that it reads the decompressed bytes of its inputs. Inputs are never split.
+/// Implements `--unpack`, by wrapping a program's [Call] so that it reads the decompressed bytes of
+/// its inputs. Inputs are never split.
 ///
-/// A reduction needs the inputs' decompressed sizes, which only the tasks learn. The state of an
-/// aggregated piece therefore starts with those sizes:
+/// A program such as `wc` combines the *states* (intermediate results) of its tasks in a final
+/// step. That step needs the inputs' decompressed sizes, which only the tasks learn, so they are
+/// prepended to each state:
 ///
 /// ```
 /// how many (4) | input (4), decompressed size (8) … | the state of the call

@@ -29,8 +29,8 @@ import dev.millrace.net.StepSnapshot;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// An attempt's access to the store on a standalone node, where one process has the catalog and all
-/// keys.
+/// Gives one execution of a task access to the store on a standalone node, where one process has
+/// the catalog and all keys.
 public final class CatalogTaskData implements TaskData {
   /// The store of this process.
   public record Source(Catalog catalog, ContentStore store, IdSource ids)
@@ -54,8 +54,8 @@ public final class CatalogTaskData implements TaskData {
   private final CatalogTaskData.Source node;
   private final TaskOrder order;
 
-  /// The job's catalog record, loaded on first use. Unlike the order, it includes the position of a
-  /// step's snapshot.
+  /// The job's catalog record, loaded on first use. A workflow step needs it to list its files as
+  /// they were when the step was accepted, because the task order doesn't record that point.
   private volatile @Nullable Job job;
 
   private CatalogTaskData(CatalogTaskData.Source node, TaskOrder order) {

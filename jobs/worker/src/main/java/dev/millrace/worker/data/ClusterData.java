@@ -58,13 +58,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Gives the workers of a cluster node access to the store, without the master key or the catalog.
-/// Data keys arrive encrypted in each task order, and only that order's attempt holds them.
 /// Thread-safe.
+///
+/// Each *task order* (the scheduler's request to run a task) carries encrypted data keys, and only
+/// the attempt that executes that order holds them. It also carries a `WorkPermit`, with which the
+/// attempt asks the leader for anything else.
 public final class ClusterData implements TaskData.Source {
   private static final Logger LOG = LoggerFactory.getLogger(ClusterData.class);
 
   /// The number of recent jobs whose permits are kept so that their output can be discarded. The
-  /// output of older jobs is swept as orphans.
+  /// unused output of older jobs is deleted later by garbage collection.
   private static final int PERMITS_KEPT = 4096;
 
   private final Peers peers;

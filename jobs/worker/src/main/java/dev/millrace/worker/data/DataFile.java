@@ -4,7 +4,7 @@ import dev.millrace.model.StoredVersion;
 import dev.millrace.program.StoredFile;
 import java.io.OutputStream;
 
-/// A file version that an attempt may read. Each transfer opens its own reader, so this is
+/// A stored file version that a task may read. Each transfer opens its own reader, so this is
 /// thread-safe.
 public record DataFile(TaskData data, StoredVersion version) implements StoredFile {
   @Override

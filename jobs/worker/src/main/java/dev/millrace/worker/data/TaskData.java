@@ -20,12 +20,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// Everything in the store that one task attempt can access. Thread-safe. Calls block, and fail
-/// with a `MillraceException`.
+/// Everything in the store that one *attempt* (an execution of a task) can access. The attempt is
+/// described by its `TaskOrder`. Thread-safe. Calls block, and fail with a `MillraceException`.
 public interface TaskData {
   /// Creates the `TaskData` for each attempt. Thread-safe.
   interface Source {
-    /// This call neither blocks nor fails. An order with bad keys fails when its data is used.
+    /// Returns the access for an order's attempt. This call neither blocks nor fails: an order with
+    /// bad keys fails only when its data is used.
     TaskData of(TaskOrder order);
 
     /// Frees output that an attempt wrote and that will never be committed. This also works after
@@ -36,7 +37,8 @@ public interface TaskData {
     boolean isStored(ObjectRef version);
   }
 
-  /// Opens an input, a shipped file, or what another task of the job wrote.
+  /// Opens an input, a file that was shipped with the program, or the output of another task of the
+  /// job.
   ContentReader open(Stored stored);
 
   /// Calls [dev.millrace.content.ContentStore#retain] for a version that the job does not hold.
@@ -51,12 +53,12 @@ public interface TaskData {
   /// Looks up an input whose storage description isn't included in the order.
   Stored input(InputPart part);
 
-  /// Looks up a file that was shipped with the job's program, is listed in its `--with`, or is
-  /// inside a bind of its step.
+  /// Looks up an additional file of the job: one that was shipped with the program, listed in
+  /// `--with`, or mounted into a workflow step.
   StoredVersion shipped(ObjectRef file);
 
-  /// Lists a step's bound files as they were when the step was accepted. The prefix must be inside
-  /// a bind.
+  /// Lists the files mounted into a workflow step, as they were when the step was accepted. The
+  /// prefix must be inside a mounted folder.
   ListPage listBound(ListRequest request);
 
   /// A page of the job's recorded results, by stage and task.

@@ -6,7 +6,7 @@ import dev.millrace.program.Segment;
 import dev.millrace.program.StoredFile;
 import java.util.List;
 
-/// One whole input of a piece, shown as the only input of a job.
+/// Presents one whole input file of a task as if it were the job's only input, for `--each`.
 final class OneInput implements PieceInput {
   private final PieceInput piece;
   private final Segment real;

@@ -14,8 +14,8 @@ import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/// The task context that a program sees when it runs over a single input. It has its own counters,
-/// and puts files into that input's output folder.
+/// The task context that a program sees when `--each` runs it over a single input. It has its own
+/// counters, and puts files into that input's output folder.
 final class OneInputContext implements TaskContext {
   private final TaskContext real;
   private final String folder;

@@ -20,15 +20,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// Runs the command of a step, and reports its end with the exit statuses of `docker run`. When
-/// Millrace refuses or stops the command, the reason is the last line of standard error.
+/// Runs the command of a workflow step in a sandboxed container image, and returns the same exit
+/// statuses as `docker run`. When Millrace refuses or stops the command, the reason is the last
+/// line of standard error.
 public record ContainerRun(
     Sandbox sandbox,
     JobOptions options,
     TaskContext context,
     OutputStream stdout,
     OutputStream stderr) {
-  /// The status of `timeout(1)`.
+  /// The exit status that `timeout(1)` uses for a command that ran too long.
   private static final int TIMED_OUT = 124;
 
   private static final int NOT_STARTED = 125;

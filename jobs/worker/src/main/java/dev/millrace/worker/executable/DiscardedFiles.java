@@ -37,12 +37,13 @@ final class DiscardedFiles {
     return new CommandWrapper(okStatuses, RunNotes.NAMED_FILES + 1);
   }
 
-  /// Whether the script has called `_settle`, and waits for the worker.
+  /// Whether the wrapper script has reported that the command left background processes. Its
+  /// `_settle` function then waits for the worker (see `CommandWrapper.SETTLE`).
   boolean settling() {
     return settling;
   }
 
-  /// Takes the next bytes of standard error, and returns those that the command wrote.
+  /// Processes the next bytes of standard error, and returns them without the embedded file names.
   byte[] filter(byte[] bytes, int length) {
     // Programs can write gigabytes here. A block without a mark is copied in bulk, except for its
     // last bytes, where a mark may begin.

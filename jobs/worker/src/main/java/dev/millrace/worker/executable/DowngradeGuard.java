@@ -22,9 +22,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A sandbox that remembers the best level it has had, and refuses to work at a lower one until an
-/// administrator accepts it. Removing bubblewrap, for example, then can't weaken isolation
-/// unnoticed. Thread-safe.
+/// Wraps a sandbox, and remembers the highest isolation level that it has had. If the level drops,
+/// programs are refused until an administrator accepts the lower level. Removing bubblewrap, for
+/// example, then can't weaken isolation unnoticed. Thread-safe.
 public final class DowngradeGuard implements Sandbox {
   private static final Logger LOG = LoggerFactory.getLogger(DowngradeGuard.class);
 
@@ -97,7 +97,8 @@ public final class DowngradeGuard implements Sandbox {
     LOG.info("event=sandbox-level-accepted level={}", level.label());
   }
 
-  /// A damaged file may have held any level, so it counts as the strongest.
+  /// Reads the remembered level. A damaged file may have held any level, so it counts as the
+  /// strongest.
   private SandboxLevel read() {
     try {
       return SandboxLevel.ofLabel(Files.readString(file).strip()).orElse(SandboxLevel.FULL);

@@ -26,8 +26,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Makes an unpacked environment work in its current folder, by replacing the *prefixes* (the paths
-/// at which it was created) in its links and files. See decision 240.
+/// Makes an unpacked software environment, such as a conda environment, work in its current folder.
+/// It replaces the *prefixes* (the paths at which the environment was created) in its links and
+/// files. See decision 240.
 ///
 /// A text file is rewritten. Offsets in a binary file must not change, so a string there is only
 /// replaced if conda has reserved space for it. Packages are built with a prefix of 255 bytes, and
@@ -41,7 +42,8 @@ import org.jspecify.annotations.Nullable;
 /// No program may have write access to the folder during relocation. Links are never followed. Not
 /// thread-safe.
 final class EnvironmentRelocator {
-  /// Leaves space for the interpreter's name in a `#!` line, which Linux cuts off at 255 bytes.
+  /// The maximum length of the new path. It leaves space for the interpreter's name in a `#!` line,
+  /// which Linux cuts off at 255 bytes.
   static final int MAX_PATH_BYTES = 200;
 
   static final int WINDOW_BYTES = (int) ByteUnits.MIB;
@@ -60,7 +62,8 @@ final class EnvironmentRelocator {
   /// The characters allowed in the new path, which is inserted into scripts without quotes.
   private static final Pattern PLAIN = Pattern.compile("[\\p{L}\\p{N}_/.@+-]+");
 
-  /// A prefix starts a path, or follows an option as in `-L/opt/env/lib`.
+  /// Matches the context before a prefix: the prefix must start a path, or follow an option as in
+  /// `-L/opt/env/lib`.
   private static final String BEFORE =
       "(?:(?<![\\w.})~\\x80-\\xff-])|(?<=[:+]-)|(?<=(?:^|[^\\w/.-])-[A-Za-z]{1,10}))";
 
@@ -74,7 +77,8 @@ final class EnvironmentRelocator {
   private final List<Path> prefixes;
   private final Runnable checkCancelled;
 
-  /// All texts here hold one byte in each character, because files can have any encoding.
+  /// The prefixes, longest first. All strings in this class hold one byte per character, because
+  /// files can have any encoding.
   private final List<String> oldPaths;
 
   private final String newPath;
@@ -136,8 +140,9 @@ final class EnvironmentRelocator {
     return Optional.ofNullable(unchanged).map(root::relativize);
   }
 
-  /// Python corrects the path in a compiled module as it loads it, and ignores the module if its
-  /// source has changed. Nothing reads conda's records during a run.
+  /// Whether a file needs no relocation. Python corrects the path in a compiled module as it loads
+  /// it, and ignores the module if its source has changed. Nothing reads conda's metadata while a
+  /// command runs.
   private static boolean isIrrelevant(String name) {
     return name.endsWith(".pyc") || name.startsWith("conda-meta/");
   }
@@ -151,7 +156,7 @@ final class EnvironmentRelocator {
     }
   }
 
-  /// Returns whether the file contained a prefix.
+  /// Replaces the prefixes in one file, and returns whether it contained any.
   private boolean relocate(Path file, long sizeBytes) throws IOException {
     Pattern prefix = file.startsWith(root.resolve("bin")) ? inScripts : inLibraries;
     boolean found = false;
@@ -183,7 +188,8 @@ final class EnvironmentRelocator {
     return found;
   }
 
-  /// Checks the new size first, because a text of short prefixes could outgrow the worker's heap.
+  /// Rewrites a text file. The new size is checked first, because a file full of short prefixes
+  /// could outgrow the worker's heap.
   private void replaceText(Path file, String text, Matcher prefix) throws IOException {
     long growthBytes =
         prefix.results().mapToLong(match -> newPath.length() - match.group().length()).sum();

@@ -42,16 +42,20 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Unpacks an environment's archive. Its links, its `conda-unpack` and its activation scripts are
-/// user code, so they only take effect inside a sandbox, where the folder has its final path.
-/// Without namespaces that path is the real one, and an [EnvironmentRelocator] runs before
-/// activation. Nothing from a container image is executed here.
+/// Unpacks an *environment* on a worker. An environment is a stored archive of software for
+/// commands to use: a conda environment, a Python venv or a container image.
+///
+/// The archive's links, its `conda-unpack` and its activation scripts are user code, so they only
+/// take effect inside a sandbox, where the folder has its final path. Without namespaces that path
+/// is the real one, and a [EnvironmentRelocator] rewrites the paths in the files before activation.
+/// Nothing from a container image is executed here.
 final class EnvironmentSetup {
   /// The remedy for an environment that doesn't work outside its original folder.
   static final String INSTALL_INSTEAD =
       "ask an administrator to install the software on the workers and list its folder in compute.sandbox-folders, or see 'millrace doctor' for how to enable the full sandbox";
 
-  /// The status of a script when its last line gives both a reason and a remedy.
+  /// The exit status with which a script signals that its last line of output gives both a reason
+  /// and a remedy.
   private static final int EXPLAINED_STATUS = 65;
 
   /// The variable that shows that the activation has run to its end.
@@ -162,7 +166,10 @@ final class EnvironmentSetup {
   private final Sandbox sandbox;
   private final LongUnaryOperator headRoom;
 
-  /// @param headRoom the bytes that the store keeps free, for a disk of a given size
+  /// Creates the unpacker.
+  ///
+  /// @param headRoom returns the number of bytes that the store keeps free on a disk of a given
+  ///   size
   EnvironmentSetup(Sandbox sandbox, LongUnaryOperator headRoom) {
     this.sandbox = sandbox;
     this.headRoom = headRoom;
@@ -313,7 +320,7 @@ final class EnvironmentSetup {
     return List.of("/usr/bin/bash", "-euc", PROLOGUE + script, "bash", root);
   }
 
-  /// Returns what the script has printed.
+  /// Runs a script in the sandbox, and returns its standard output.
   private String run(
       ObjectRef name,
       List<String> words,
@@ -459,7 +466,8 @@ final class EnvironmentSetup {
     return bytes;
   }
 
-  /// The hard links of a file share its size. BusyBox, for example, has hundreds of them.
+  /// Returns a file's size divided by its number of hard links, so that it is counted only once in
+  /// total. BusyBox, for example, has hundreds of links.
   private static long shareBytes(Path path, BasicFileAttributes found) throws IOException {
     int links =
         found.isRegularFile()

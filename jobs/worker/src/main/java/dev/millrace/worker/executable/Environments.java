@@ -28,11 +28,12 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A worker's cache of unpacked environments. Each version is unpacked once, and shared by all
-/// runs. Thread-safe. See decision 164.
+/// A worker's cache of unpacked software environments: conda environments, venvs and container
+/// images. Each stored version is unpacked once, and shared by all the commands that use it.
+/// Thread-safe. See decision 164.
 ///
 /// The copies are unencrypted, so their total size is limited. A copy is removed when its version
-/// is deleted, after a week without a run, or when the worker stops: see [#removeUnneeded]. Only
+/// is deleted, after a week without use, or when the worker stops: see [#removeUnneeded]. Only
 /// container images survive a restart: see [#keepImages].
 public final class Environments {
   private static final Logger LOG = LoggerFactory.getLogger(Environments.class);
@@ -53,8 +54,9 @@ public final class Environments {
 
   private static final long LOOK_MILLIS = 50;
 
-  /// The cache key. It includes `relocated` because a worker can gain namespaces while it runs, and
-  /// a relocated copy doesn't work in them.
+  /// The cache key. Without namespaces, a copy is *relocated*, which means adapted to run from its
+  /// real folder. The key includes that because a worker can gain namespaces while it runs, and a
+  /// relocated copy doesn't work in them.
   private record Key(VersionId version, boolean relocated) {}
 
   /// One cached environment. Only the thread that holds `unpacking` unpacks it, and the lock of
@@ -65,7 +67,7 @@ public final class Environments {
     final ReentrantLock unpacking = new ReentrantLock();
     volatile @Nullable Unpacked unpacked;
 
-    /// An earlier process's copy, until a run needs it.
+    /// The image as an earlier process left it on disk, until a task first needs it.
     volatile @Nullable Kept kept;
 
     int runs;
@@ -113,12 +115,12 @@ public final class Environments {
   private final long mostIdleBytes;
   private final Optional<PersistentImageCache> imageCache;
 
-  /// The copies, least recently used first. If a copy is evicted while in use, its last run deletes
-  /// it.
+  /// The copies, least recently used first. If a copy is evicted while in use, it is deleted when
+  /// its last hold is closed.
   @GuardedBy("this")
   private final Map<Key, Copy> copies = new LinkedHashMap<>();
 
-  /// Creates a cache that starts empty and keeps nothing.
+  /// Creates a cache that starts empty and keeps nothing across restarts.
   public Environments(Sandbox sandbox, LongUnaryOperator headRoom, long mostIdleBytes) {
     this(sandbox, headRoom, mostIdleBytes, Optional.empty());
   }
@@ -195,8 +197,8 @@ public final class Environments {
     }
   }
 
-  /// Takes over an earlier process's copy. A power cut can truncate files that were just unpacked,
-  /// so the copy must still have its size.
+  /// Takes over the copy that an earlier process left. A power cut can truncate files that were
+  /// just unpacked, so the copy is accepted only if it still has its recorded size.
   private Optional<Unpacked> reopen(Copy copy, StoredFile stored) {
     Kept kept = copy.kept;
     if (kept == null) {

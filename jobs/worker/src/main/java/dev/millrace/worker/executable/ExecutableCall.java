@@ -27,12 +27,13 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 
-/// Runs a shell command over the pieces of a job's input.
+/// Runs a shell command over one task's piece of a job's input. One execution of the command is
+/// called a *run*, and a *portion* is the part of one input file that is fed to it.
 ///
-/// Each piece is one run of the command, with its inputs concatenated. A missing final line feed is
+/// Normally each piece is one run, with its portions concatenated. A missing final line feed is
 /// added to every text input except the job's last, so that lines aren't joined. Inputs that aren't
 /// split, and inputs with header lines, each get their own run. The result therefore doesn't depend
-/// on the cuts, provided that the command treats each line or record independently.
+/// on how the input was split, provided that the command treats each line or record independently.
 ///
 /// If the job produces files, each run starts in an empty folder, and the files that it leaves
 /// there are published. A run knows its piece number, so it can choose unique names.
@@ -47,7 +48,7 @@ final class ExecutableCall implements Call {
   private final Shell shell;
   private final List<String> notLimited;
 
-  /// @param notLimited the resources that this machine's sandbox can't limit
+  /// @param notLimited the resources whose limits this machine's sandbox can't enforce
   ExecutableCall(Executable program, InputCutter cutter, Shell shell, List<String> notLimited) {
     this.cutter = cutter;
     this.program = program;
@@ -104,12 +105,13 @@ final class ExecutableCall implements Call {
     return false;
   }
 
-  /// The output for whole inputs, like that for single lines and records, doesn't depend on other
-  /// inputs and can be reused. Output files can't, because their names often contain the piece
+  /// Returns the state to use if a later job reuses this piece's output at another input position,
+  /// or empty if it can't be reused. The output for whole inputs, lines or records doesn't depend
+  /// on other inputs, so it can be. Output files can't, because their names often contain the piece
   /// number.
   @Override
   public Optional<Bytes> stateForShiftedInputs(Bytes state, int by) {
-    // A row's piece keeps its own header, which only the second stage removes.
+    // With `--rows`, each piece's output keeps its own header, which only the second stage removes.
     boolean joined = keepsHeader() && (prefixed() || !program.settings().rows());
     return !program.files() && !joined && !state.equals(OPEN)
         ? Optional.of(state)
@@ -231,7 +233,9 @@ final class ExecutableCall implements Call {
     return runs;
   }
 
-  /// @return the value of [PieceFeed#closed]
+  /// Runs the command once over the given portions.
+  ///
+  /// @return whether the output is independent of the inputs that follow (see [PieceFeed#closed])
   private boolean run(
       PieceInput input, List<InputSlice> slices, OutputStream output, TaskContext context) {
     Segment first = slices.getFirst().segment();

@@ -30,7 +30,7 @@ import java.util.stream.Collectors;
 /// result is whichever folder is at that path when the command ends. If there is none, the script
 /// sends `.` instead of a socket's path. Not thread-safe.
 final class FolderFiles implements ProgramRun.Sink {
-  /// Stands for the output folder itself.
+  /// The path that the script sends if the output folder itself is gone.
   private static final String FOLDER = ".";
 
   private static final int PATH_BYTES = (int) (64 * ByteUnits.KIB);
@@ -104,7 +104,7 @@ final class FolderFiles implements ProgramRun.Sink {
     stdout.transferTo(OutputStream.nullOutputStream());
   }
 
-  /// Fails if the output folder could not be read. Call this after the run has succeeded.
+  /// Fails if the output folder could not be read. Call this after the command has succeeded.
   ///
   /// @throws MillraceException PROGRAM_FAILED if the folder's archive was incomplete
   void requireWhole() {

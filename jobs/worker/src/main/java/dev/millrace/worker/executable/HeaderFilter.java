@@ -10,8 +10,8 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.util.function.Predicate;
 
-/// Removes header lines from the output of one run, and passes all other bytes through. Not
-/// thread-safe.
+/// Removes header lines from the output of one execution of a command, and passes all other bytes
+/// through. Not thread-safe.
 final class HeaderFilter extends BlockOutput {
   private final OutputStream output;
   private final HeaderLinePrefix linePrefix;
@@ -24,7 +24,8 @@ final class HeaderFilter extends BlockOutput {
   private boolean passedAny;
   private boolean withinLine;
 
-  /// @param takes tests each line that may have the mark, and returns whether to remove it
+  /// @param linePrefix recognizes the lines that may be header lines, by their first byte
+  /// @param takes is called for each such line, and returns whether to remove it
   /// @param onlyLeading whether the header ends at the first line that isn't removed
   HeaderFilter(
       OutputStream output,
@@ -60,7 +61,8 @@ final class HeaderFilter extends BlockOutput {
     output.write(bytes, unwritten, end - unwritten);
   }
 
-  /// Removes or writes the buffered line. The last line of a run may lack a line feed.
+  /// Removes or writes the buffered line. Call this at the end too, because the last line may lack
+  /// a line feed.
   void finish() throws IOException {
     if (held.size() > 0 && !takes.test(held.toString(ISO_8859_1))) {
       held.writeTo(output);

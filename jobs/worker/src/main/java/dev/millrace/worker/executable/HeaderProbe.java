@@ -12,9 +12,9 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/// Captures what a command prints when given only a VCF or SAM header. This determines whether
-/// later pieces can receive the header too: `bcftools` needs it, but `wc -l` would count it again.
-/// Not thread-safe.
+/// Captures what a command prints when it is given only the header of a VCF or SAM file. When such
+/// a file is split between tasks, this decides whether the later tasks can be given the header too:
+/// `bcftools` needs it, but `wc -l` would count it again. Not thread-safe.
 final class HeaderProbe extends BlockOutput {
   private static final Pattern NOTHING_COUNTED = Pattern.compile("[0\\h]*+\\n?");
 
@@ -32,8 +32,9 @@ final class HeaderProbe extends BlockOutput {
     }
   }
 
-  /// Returns a filter that removes the header's effect from a run's output, or empty if that is
-  /// impossible.
+  /// Returns a filter that removes what the command prints for the header from its real output.
+  /// Returns empty if that is impossible, because the command printed something other than header
+  /// lines or a count of zero.
   Optional<HeaderFilter> filter(OutputStream output) {
     String text = printed.toString(ISO_8859_1);
     if (!NOTHING_COUNTED.matcher(text).matches()

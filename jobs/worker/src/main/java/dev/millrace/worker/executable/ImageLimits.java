@@ -10,8 +10,9 @@ import java.math.BigInteger;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Stops the unpacking of an image as soon as it has too many entries or bytes. The client checks
-/// the same limits, but any account can store an archive that no client has seen.
+/// Stops the unpacking of a container image as soon as it has too many entries or bytes. The client
+/// checks the same limits when it stores an image, but a user could store an archive without going
+/// through the client.
 ///
 /// It reads the output of `tar -vv --numeric-owner`, which has one line for each entry and for each
 /// folder that an entry implies. `tar` prints an entry before it writes the content. Not
@@ -30,7 +31,7 @@ final class ImageLimits implements ProgramRun.Sink {
   private final ObjectRef name;
   private long freeBytes = EnvironmentFolder.MAX_BYTES;
 
-  /// The root folder is not counted as an entry.
+  /// The number of entries so far. It starts at -1 because the root folder doesn't count.
   private int entries = -1;
 
   ImageLimits(ObjectRef name) {

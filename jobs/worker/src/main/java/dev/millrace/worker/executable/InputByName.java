@@ -15,8 +15,9 @@ record InputByName(InputFile file) implements ProgramRun.Feed {
   @Override
   public void to(OutputStream stdin) {}
 
-  /// Returns the program in the form in which it runs. If it gets its input by name, the result has
-  /// `asFile` set, takes whole inputs, and has `{}` replaced.
+  /// Returns the program in the form in which it runs. If the command opens its input by path,
+  /// because of `--as-file` or because an `--each` command contains the placeholder `{}`, the
+  /// result has `asFile` set, takes whole inputs, and has `{}` replaced.
   ///
   /// @throws MillraceException INVALID_ARGUMENT for options that conflict with passing the input by
   ///   name

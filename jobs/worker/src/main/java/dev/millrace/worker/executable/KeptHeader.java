@@ -21,15 +21,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// Implements `--keep-header` by joining the outputs of a task's runs, each of which begins with a
-/// header. The first header is kept and the others are removed. They must all be equal, so that
-/// data is never mistaken for a header. A run without output needs no header. Each run's output is
-/// terminated with a line feed. Not thread-safe.
+/// Implements `--keep-header` within one task, which may run the command several times. Each run's
+/// output begins with a header. The first header is kept and the others are removed. They must all
+/// be equal, so that data is never mistaken for a header. A run without output needs no header.
+/// Each run's output is terminated with a line feed. Not thread-safe.
 ///
-/// The task's state describes its header, for the stage that joins the pieces:
+/// The task returns a state that describes its header, for the later stage that joins the outputs
+/// of all tasks. The state is empty if there was no output, and otherwise has this form:
 ///
 /// ```
-/// length (4) | SHA-256 (32) | its beginning, for messages        empty without any output
+/// length (4) | SHA-256 (32) | the header's first bytes, for error messages
 /// ```
 final class KeptHeader extends BlockOutput {
   private static final int SHOWN_BYTES = 60;
@@ -43,8 +44,8 @@ final class KeptHeader extends BlockOutput {
   private Bytes state = Bytes.EMPTY;
   private boolean later;
 
-  /// The format of a removed header, remembered until the next byte shows whether the header really
-  /// ended.
+  /// The format (VCF or SAM) of a removed header, remembered until the next byte shows whether the
+  /// header really ended.
   private Optional<HeaderLinePrefix> format = Optional.empty();
 
   /// @param later whether another task comes before this one
@@ -54,6 +55,8 @@ final class KeptHeader extends BlockOutput {
     this.lines = lines;
   }
 
+  /// Starts the output of the next run.
+  ///
   /// @param csv whether a line break within quotes belongs to the line
   void beginRun(boolean csv) {
     scanner = new HeaderScanner(lines, csv);

@@ -5,13 +5,15 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.millrace.base.Text;
 import java.util.Arrays;
 
-/// Remembers the last non-blank line of a stream, truncated if it is long. Not thread-safe.
+/// Remembers the last non-blank line of a program's standard error, truncated if it is long, for
+/// use in error messages. It also keeps the last 1 KiB as is. Not thread-safe.
 final class LastLine {
   private static final int BYTES = 200;
 
   private static final int TAIL_BYTES = 1024;
 
-  /// R prints this line after every error, following the line with the cause.
+  /// A line that is ignored, because R prints it after every error, following the line with the
+  /// cause.
   private static final byte[] R_END = "Execution halted".getBytes(UTF_8);
 
   private final byte[] tail = new byte[TAIL_BYTES];

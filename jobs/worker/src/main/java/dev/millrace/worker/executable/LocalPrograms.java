@@ -44,8 +44,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.WeakHashMap;
 
-/// The programs that this node can run. It validates a program's options and builds the `Call` that
-/// tasks execute. Thread-safe.
+/// The programs that this node can run: built-in and plug-in instructions, shell commands, SQL
+/// queries and workflow steps. It validates a program's options and builds the `Call`, the program
+/// bound to its arguments, that tasks execute. Thread-safe.
 public final class LocalPrograms implements Programs {
   private static final String UNPACKER = "decompress";
   private static final String SORTER = "sort";
@@ -53,7 +54,7 @@ public final class LocalPrograms implements Programs {
   private final Instructions instructions;
 
   /// The node's own instructions, which provide unpacking and sorting even when `instructions` are
-  /// those of a foreign worker.
+  /// those of an external worker.
   private final Instructions builtIn;
 
   private final Sandbox sandbox;
@@ -103,7 +104,8 @@ public final class LocalPrograms implements Programs {
     return new LocalPrograms(this, others, scratch);
   }
 
-  /// Returns programs that can also run steps, which keep their files in the sandbox's scratch.
+  /// Returns a copy that can also run workflow steps, which keep their files in the given scratch
+  /// space.
   public LocalPrograms withSteps(EncryptedScratch ofSandbox) {
     return new LocalPrograms(this, instructions, Optional.of(ofSandbox));
   }
@@ -118,7 +120,8 @@ public final class LocalPrograms implements Programs {
     return ResultKey.program(program, name -> instructions.find(name).semantics());
   }
 
-  /// Describes the result of [#call] for a balancer in another process.
+  /// Describes how a program splits its input and combines its output, so that a balancer in
+  /// another process can plan a job without having the program.
   public ProgramTraits traits(Program program, JobOptions options) {
     if (program.isQuery()) {
       // Only a balancer that lacks this instruction asks, and it would wrongly split the inputs.
@@ -226,7 +229,8 @@ public final class LocalPrograms implements Programs {
     return new UnpackingCall(call, (Unpacker) builtIn.find(UNPACKER));
   }
 
-  /// Returns the program with its shipped files pinned to exact versions, as a task runs it.
+  /// Returns the program with its shipped files (those sent along with `--ship`) resolved to exact
+  /// versions, as a task runs it.
   public Program pinShipped(Program program, TaskData data) {
     return program instanceof Program.Executable given
         ? given.withShipped(given.shipped().stream().map(file -> exact(file, data)).toList())
@@ -371,8 +375,8 @@ public final class LocalPrograms implements Programs {
                 new Shell(sandbox, files, environments, List.of(), settings, options, viewer)));
   }
 
-  /// Checks that this machine's sandbox suits the job, and returns the resources that it can't
-  /// limit.
+  /// Checks that this machine's sandbox level suits the job, and returns the resources whose limits
+  /// it can't enforce.
   private List<String> requireSandbox(Program program, JobOptions options) {
     if (options.unsandboxed()) {
       return List.of();

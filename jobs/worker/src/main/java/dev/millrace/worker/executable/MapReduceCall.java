@@ -14,12 +14,15 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Implements `--by-key`: runs a command, and then groups its output lines by key for the reducer.
+/// Implements `--by-key`, which is map-reduce with shell commands. It runs the map command, saves
+/// its output in a temporary file, and then sorts the lines by key for the reduce command.
 ///
-/// A task sorts the lines only after the command has ended. A slow command therefore doesn't tie up
-/// the sort memory, and sorting doesn't count towards the command's time.
+/// A task sorts the lines only after the map command has ended. A slow command therefore doesn't
+/// tie up the sort memory, and sorting doesn't count towards the command's time.
 ///
-/// @param sort the call that [KeySorter#byKey] built around the reduce command
+/// @param map runs the map command over a task's input
+/// @param sort sorts the lines and, in a later stage, runs the reduce command (see
+///   [KeySorter#byKey])
 /// @param scratch the folder for the unsorted lines
 record MapReduceCall(ExecutableCall map, Call sort, Path scratch) implements Call {
   @Override
@@ -57,8 +60,8 @@ record MapReduceCall(ExecutableCall map, Call sort, Path scratch) implements Cal
     }
   }
 
-  /// Presents each run's output as a separate input, so that its last line isn't joined to the next
-  /// run's first.
+  /// Presents the output of each execution of the map command as a separate input to the sort, so
+  /// that its last line isn't joined to the first line of the next.
   private record MapOutput(List<Segment> segments, Spool spool) implements PieceInput {
     @Override
     public int read(Segment segment, long position, byte[] target, int offset, int length) {

@@ -17,11 +17,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/// Merges several headers into one: the first header, plus the lines that appear only in later
-/// ones. A shared last line stays last, because it lists the columns.
+/// Merges the headers that several executions of a command printed, for `--header-prefix`. The
+/// result is the first header, plus the lines that appear only in later ones. A shared last line
+/// stays last, because it lists the columns.
 ///
-/// In VCF and SAM, two lines are the same when they declare the same thing, such as one contig or
-/// the command line of one tool. Text is bytes, read as ISO 8859-1. Not thread-safe.
+/// In VCF and SAM, two lines count as the same when they declare the same thing, such as one contig
+/// or the command line of one tool. Text is bytes, read as ISO 8859-1. Not thread-safe.
 final class MergedHeader {
   private static final int SHOWN_CHARACTERS = 120;
 
@@ -39,8 +40,10 @@ final class MergedHeader {
   private boolean knownFormat;
   private long sizeBytes;
 
-  /// @param header whole lines
-  /// @throws MillraceException BAD_INPUT when it contradicts an earlier one
+  /// Merges in another header.
+  ///
+  /// @param header whole lines, each ending with a line feed
+  /// @throws MillraceException BAD_INPUT if it contradicts an earlier header
   void add(String header) {
     if (header.isEmpty()) {
       return;

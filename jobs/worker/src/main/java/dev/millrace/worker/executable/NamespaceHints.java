@@ -11,7 +11,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// Advice for a command that has failed because it ran without the namespaces of bubblewrap.
+/// Suggests advice for a command that may have failed because this machine's sandbox has no
+/// namespaces (bubblewrap is unavailable). It recognizes such failures from the command's standard
+/// error.
 final class NamespaceHints {
   private static final Map<String, String> VARIABLES =
       Map.of(
@@ -34,8 +36,9 @@ final class NamespaceHints {
   private static final Pattern REFUSED =
       Pattern.compile("Permission denied|Operation not permitted|Function not implemented");
 
-  /// How programs report that they got no socket, if they don't quote the C library. The server
-  /// process of Python's `multiprocessing.Manager` dies, and its parent only sees a closed pipe.
+  /// Matches the messages with which programs report that they couldn't open a socket, if they
+  /// don't quote the C library. The server process of Python's `multiprocessing.Manager` dies, and
+  /// its parent only sees a closed pipe.
   private static final Pattern NO_SOCKET =
       Pattern.compile(
           "(?i)\\bsocket\\b[^\\n]*(?:failed|not permitted)|(?:cannot|can't|could not|couldn't|failed to|unable to) (?:\\w+ ){0,3}socket|name resolution|could not resolve|couldn't connect|failed to connect|UnknownHostException|SocketException|multiprocessing/managers\\.py(?s:.*)EOFError$");
@@ -53,7 +56,8 @@ final class NamespaceHints {
 
   private NamespaceHints() {}
 
-  /// Advice for a command that may have failed because its environment was relocated.
+  /// Returns advice for a command that may have failed because, without namespaces, its software
+  /// environment isn't at the path where it was created.
   ///
   /// @param errorTail the end of the command's standard error
   /// @param prefixes the paths at which the environment was created
@@ -80,8 +84,12 @@ final class NamespaceHints {
         .map(advice -> advice + EnvironmentSetup.INSTALL_INSTEAD);
   }
 
+  /// Returns advice if the error suggests a missing fixed path, or an operation that the sandbox
+  /// blocked.
+  ///
   /// @param lastLine the last line of the command's standard error
   /// @param errorTail its last few lines
+  /// @param restricted whether the sandbox level is `restricted`
   static Optional<String> of(String lastLine, String errorTail, boolean restricted) {
     Matcher path = FIXED_PATH.matcher(lastLine);
     if (path.find()) {

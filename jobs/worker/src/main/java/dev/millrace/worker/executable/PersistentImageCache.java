@@ -18,9 +18,9 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The unpacked images that a worker keeps while it is stopped. The sandbox removes its own folders
-/// when it closes, so an image is moved here before that, and moved back for its next run. See
-/// decision 253.
+/// The unpacked container images that a worker keeps on disk across a restart. The sandbox removes
+/// its own folders when it closes, so an image is moved here before that, and moved back when it is
+/// next used. See decision 253.
 ///
 /// ```
 /// VERSION/files     the unpacked archive
@@ -93,7 +93,8 @@ final class PersistentImageCache {
   boolean take(Kept image, Path empty) {
     Path files = placeOf(image).resolve(FILES);
     try {
-      // A home may have passed from an ordinary user to root, whose programs run as someone else.
+      // The node may have been run by an ordinary user before and by root now, whose programs run
+      // as another user.
       if (!Files.getOwner(files).equals(Files.getOwner(empty))) {
         return false;
       }

@@ -8,7 +8,9 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.util.List;
 
-/// Writes a piece to a program's standard input. Used by one thread.
+/// Writes one task's piece of the input to a command's standard input. The piece consists of
+/// portions, one for each input file, and each is preceded by its file's header if it needs one.
+/// Used by one thread.
 final class PieceFeed implements ProgramRun.Feed {
   private final PieceInput input;
   private final List<InputSlice> slices;
@@ -16,8 +18,8 @@ final class PieceFeed implements ProgramRun.Feed {
   private final byte[] buffer;
   private volatile boolean closed;
 
-  /// @param closedInputs the number of the job's first inputs that must end with a line feed, if
-  ///   they consist of lines. It is added where it is missing, so that lines are not joined
+  /// @param closedInputs inputs with an index below this get a final line feed if they are text and
+  ///   lack one, so that their last line isn't joined to the next input
   PieceFeed(PieceInput input, List<InputSlice> slices, int closedInputs, byte[] buffer) {
     this.input = input;
     this.slices = slices;
@@ -48,7 +50,9 @@ final class PieceFeed implements ProgramRun.Feed {
     return closed;
   }
 
-  /// @return the last byte, or a line feed when there was none
+  /// Writes a portion, preceded by its header.
+  ///
+  /// @return the last byte written, or a line feed if there was none
   private int copy(InputSlice slice, OutputStream stdin) throws IOException {
     Segment segment = slice.segment();
     // An input may consist only of its header, with no final line feed.

@@ -11,12 +11,15 @@ import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.util.function.Consumer;
 
-/// The output of a task with `--header-prefix`: the records of all its runs, and then their merged
-/// header. [SecondStage] puts the headers of all tasks in front. Not thread-safe.
+/// The output of a task with `--header-prefix`, in which header lines are recognized by how they
+/// begin. The task may run the command several times. It writes the records of all runs, followed
+/// by their merged header. [SecondStage] later moves the headers of all tasks to the front of the
+/// result. Not thread-safe.
 ///
-/// The state of the task is `bytes of the records (8) | bytes of the header (4)`.
+/// The state that the task returns is `bytes of the records (8) | bytes of the header (4)`.
 final class PrefixedOutput {
-  /// How many leading bytes are checked for a zero byte. Compressed data has one this early.
+  /// How many leading bytes are checked for a zero byte, to detect binary output. Compressed data
+  /// has one within this many.
   private static final int CHECKED_BYTES = 32;
 
   private final OutputStream output;

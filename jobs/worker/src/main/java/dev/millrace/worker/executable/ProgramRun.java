@@ -25,14 +25,15 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
-/// One run of a program. Three threads copy its standard input, output and error. The task's own
-/// thread supervises the run, so a cancelled task ends regardless of what the program does.
+/// Supervises one execution of a sandboxed program. Three threads, called carriers, copy its
+/// standard input, output and error. The task's own thread watches the run, so a cancelled task
+/// ends regardless of what the program does.
 final class ProgramRun {
   private static final int PIPE_BYTES = (int) (64 * ByteUnits.KIB);
   private static final Duration GUARD_INTERVAL = Duration.ofMillis(20);
 
-  /// These threads block in pipes, so they are platform threads. The worker's places bound their
-  /// number.
+  /// The carrier threads. They block in pipes, so they are platform threads. The worker's limit on
+  /// concurrent tasks bounds their number.
   private static final Executor CARRIERS =
       // house: three new threads would cost a short run too much
       Executors.newCachedThreadPool(
@@ -69,7 +70,8 @@ final class ProgramRun {
   /// A failure to read the program's output. It is expected only if the program was killed.
   private volatile @Nullable IOException outputFailure;
 
-  /// The idle background processes that were killed. Null until the command has asked to settle.
+  /// The names of the idle background processes that were killed. Null until the wrapper script
+  /// reports that the command has exited and left background processes.
   private volatile @Nullable CompletableFuture<List<String>> background;
 
   /// Whether the sink is busy with output, rather than waiting for more.
@@ -182,7 +184,8 @@ final class ProgramRun {
     }
   }
 
-  /// A cancelled run has a grace period, and what it prints meanwhile must reach the log.
+  /// Watches the program, and stops it if the task is cancelled. It then waits for the streams to
+  /// end, because what the program prints during its grace period must reach the log.
   private void watchOrStop() {
     try {
       watch();

@@ -24,6 +24,8 @@ enum ReachedLimit {
     return remedy;
   }
 
+  /// Guesses which limit, if any, caused a program to fail.
+  ///
   /// @param processes whether the kernel has refused a process or a thread
   /// @param said the end of standard error
   static Optional<ReachedLimit> of(SandboxEnd end, boolean processes, String said) {

@@ -10,7 +10,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Identifies one run of a command, both to the command itself and in error messages.
+/// Identifies one execution of a job's shell command, both to the command itself and in error
+/// messages.
 ///
 /// @param input the value of `MILLRACE_INPUT`, or empty if the input has no name
 /// @param subject how a failure's message begins, such as `mapper over 'a.txt'`
@@ -50,7 +51,8 @@ record RunName(String input, String subject, Map<String, String> details) {
     return new RunName("", subject, Map.of());
   }
 
-  /// Runs the command. [Shell] knows only the input, so its failures get the full subject here.
+  /// Runs the command. [Shell] knows only the input's name, so its error messages are rewritten
+  /// here to begin with the full `subject`.
   void run(Runnable command) {
     try {
       command.run();

@@ -16,9 +16,13 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/// Runs the processes of an instruction, each in its own sandbox.
+/// Runs the helper processes of a built-in program, such as the SQL engine, each in its own
+/// sandbox.
 ///
-/// @param name the instruction's name
+/// @param name the program's name, for error messages
+/// @param views makes stored files visible inside a sandbox
+/// @param waiting the pool of prestarted processes
+/// @param notLimited the resources whose limits this machine can't enforce
 record SandboxRunner(
     String name,
     Sandbox sandbox,

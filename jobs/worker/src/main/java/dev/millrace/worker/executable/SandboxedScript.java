@@ -18,9 +18,11 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// Runs a script as a command with `--files`, and keeps the files in memory.
+/// Runs a user's stored [Script] in the sandbox, like a shell command with `--files`, and collects
+/// the files that it writes in memory.
 ///
-/// @param shell makes the script available as a `--with` file
+/// @param notLimited the resources whose limits this machine can't enforce
+/// @param shell runs the command, with the script mounted as a `--with` file
 record SandboxedScript(
     ObjectRef file, Optional<ObjectRef> environment, List<String> notLimited, Shell shell)
     implements Script {
@@ -52,7 +54,8 @@ record SandboxedScript(
       if (retried || !FAULTS.contains(e.code())) {
         throw e;
       }
-      // Remove the remedy, because it refers to options of `run`.
+      // Remove the advice at the end of the message, because it refers to options of `millrace
+      // run`.
       return new Result.Failure(
           String.valueOf(e.getMessage()).replaceFirst("(?s)^(?:program: )?(.*): .*", "$1"));
     }

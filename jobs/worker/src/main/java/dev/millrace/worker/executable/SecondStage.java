@@ -12,9 +12,10 @@ import java.io.OutputStream;
 import java.util.List;
 import java.util.Optional;
 
-/// The second stage of a command that has a reduce command or keeps a single header. The reduce
+/// The second stage of a shell command job that has a reduce command (`--reduce`) or keeps a single
+/// header. In the first stage, each task ran the command on one piece of the input. The reduce
 /// command reads the output of all pieces in one task. Without a reduce command, each task copies
-/// one piece.
+/// one piece's output, leaving out repeated headers.
 record SecondStage(Optional<String> reduce, List<Part> parts, Shell shell) implements Stage {
   /// The range of a piece's output to copy.
   ///

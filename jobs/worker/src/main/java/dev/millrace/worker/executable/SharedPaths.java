@@ -15,16 +15,16 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// Detects references to the machine's temporary folders in a job's command and scripts. Without
-/// namespaces these folders can't be made private, so parallel runs that use a fixed name there mix
-/// their data.
+/// Detects references to the machine's temporary folders, such as `/tmp`, in a job's command and
+/// scripts. Without namespaces the sandbox can't make these folders private, so parallel tasks that
+/// use a fixed file name there mix their data.
 final class SharedPaths {
-  /// The only one of the folders that the restricted level lets a run write to.
+  /// The only shared temporary folder that programs can write to at the `restricted` sandbox level.
   private static final String SHARED_MEMORY = "/dev/shm";
 
-  /// A folder at the start of a path, or after a short option as in `-T/tmp`. Defaults such as
-  /// `${TMPDIR:-/tmp}` and `get("TMPDIR", "/tmp")` don't count. Nor does the name of a Python
-  /// source file, which is part of every pickled function.
+  /// Matches a temporary folder at the start of a path, or after a short option as in `-T/tmp`.
+  /// Defaults such as `${TMPDIR:-/tmp}` and `get("TMPDIR", "/tmp")` don't count. Nor does the name
+  /// of a Python source file, which is part of every pickled function.
   private static final Pattern FOLDER =
       Pattern.compile(
           "/(?:(?<![\\w/.~})*-]/)|(?<=\\s-[A-Za-z]/)|(?<=\\x8C./))(?<!TMPDIR.{1,8}/)(?<!\\$\\w{1,64}\"/)(?<![})]\"/)(dev/shm|var/tmp|tmp)(?![\\w.-])(?![\\w/.@+-]*\\.py\\b)");
@@ -61,7 +61,8 @@ final class SharedPaths {
     }
   }
 
-  /// Binaries and zip archives are skipped, because libraries mention the folders as defaults.
+  /// Returns the beginning of a file as text. Binaries and ZIP archives are skipped, because
+  /// libraries mention the folders as defaults.
   private static String source(Path file) {
     try (InputStream in = Files.newInputStream(file)) {
       String text = new String(in.readNBytes(MAX_FILE_BYTES), ISO_8859_1);

@@ -39,9 +39,12 @@ import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Runs the commands of one job in sandboxes, and reports why they fail.
+/// Runs the shell commands of one job in sandboxes. It builds each command's environment and
+/// limits, and turns failures into error messages with advice. A *run* is one execution of the
+/// command, and *shipped* files are those sent with `--ship`.
 final class Shell {
-  /// A failing part of a pipeline fails the command, as does a variable that is not set.
+  /// The shell and its options. A command fails if any part of a shell pipeline fails, or if it
+  /// uses an unset variable.
   private static final List<String> BASH =
       List.of("/usr/bin/bash", "-e", "-u", "-o", "pipefail", "-c");
 
@@ -50,7 +53,7 @@ final class Shell {
   /// The target of the link `/out`. See [FolderFiles].
   private static final String REAL_OUTPUT_FOLDER = "/tmp/out";
 
-  /// How bash and `env` name a tool that they can't find.
+  /// Matches the messages with which bash and `env` report a missing command.
   private static final Pattern NOT_FOUND =
       Pattern.compile(
           "(?:.*: )?['‘]?([^:'‘’]+)['’]?: (?:command not found|No such file or directory)");
@@ -156,8 +159,9 @@ final class Shell {
     files.requireWhole();
   }
 
-  /// Notes the [SharedPaths] that the job mentions. The command is returned with a `umask` that
-  /// hides its files there from the machine's other users, unless it is unsandboxed.
+  /// Records any shared temporary folders ([SharedPaths]) that the job mentions, for a warning. If
+  /// there are any, returns the command prefixed with a `umask` that hides its files there from the
+  /// machine's other users, unless the job is unsandboxed.
   private String guarded(String command, TaskContext context) {
     if (hasNamespaces()) {
       return command;

@@ -21,8 +21,9 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.function.Function;
 
-/// Caches shipped files in a local folder, so that a sandbox can expose them to commands. Copies
-/// are named by version id, so they never become stale. Thread-safe.
+/// Caches the scripts and tools that jobs send along with `--ship` in a local folder, so that a
+/// sandbox can expose them to commands. Copies are named by version id, so they never become stale.
+/// Thread-safe.
 ///
 /// The copies are unencrypted, so none is kept for long: see [#removeIdle].
 public final class ShippedFiles {

@@ -25,8 +25,8 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipException;
 import java.util.zip.ZipFile;
 
-/// Unpacks the ZIP archive in which a folder is shipped. It creates only folders and regular files,
-/// and makes all files executable, like a single shipped file.
+/// Unpacks the ZIP archive in which a folder was sent to the worker with `--ship`. It creates only
+/// folders and regular files, and makes all files executable, like a single shipped file.
 final class ShippedFolder {
   private static final Set<PosixFilePermission> FILE = PosixFilePermissions.fromString("r-xr-xr-x");
   private static final Set<PosixFilePermission> FOLDER =

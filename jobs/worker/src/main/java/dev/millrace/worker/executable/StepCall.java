@@ -16,10 +16,11 @@ import java.io.OutputStream;
 import java.util.List;
 import java.util.Optional;
 
-/// The call that runs a step's single task. The balancer also creates one, but only to plan the
-/// job.
+/// The [Call] for a workflow step, which is a command that runs in a container image as a job with
+/// a single task. The scheduler also creates one, but only to plan the job.
 ///
 /// @param image the stored container image
+/// @param notLimited the resources whose limits this machine can't enforce
 public record StepCall(
     Step step,
     Optional<ObjectRef> image,
@@ -43,7 +44,8 @@ public record StepCall(
     return false;
   }
 
-  /// Fails, because a step needs the store. Workers use a `StepRun` instead.
+  /// Always fails, because a step needs access to the store, which this method doesn't provide.
+  /// Workers use a `StepRun` instead.
   @Override
   public Bytes run(PieceInput input, OutputStream output, TaskContext context) {
     throw notHere();

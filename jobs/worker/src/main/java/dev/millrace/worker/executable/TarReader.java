@@ -69,7 +69,8 @@ final class TarReader {
     this.in = in;
   }
 
-  /// The next entry. Skips the unread rest of the current one. Absent at the end.
+  /// Returns the next entry, or empty at the end of the archive. Any unread bytes of the current
+  /// entry are skipped.
   Optional<Entry> next() throws IOException {
     skip(left + padding);
     left = 0;
@@ -116,7 +117,7 @@ final class TarReader {
     }
   }
 
-  /// Returns false at the end of the archive.
+  /// Reads and validates the next header. Returns false at the end of the archive.
   private boolean readHeader() throws IOException {
     int n = in.readNBytes(header, 0, BLOCK_BYTES);
     if (n < BLOCK_BYTES) {

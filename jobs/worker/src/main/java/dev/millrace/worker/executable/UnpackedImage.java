@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// A container image that is ready for runs.
+/// A container image that has been unpacked on a worker, and is ready to run commands.
 ///
 /// @param variables the image's `Env`, with Docker's default `PATH` if it sets none. Names that a
 ///   shell can't export are left out
@@ -27,8 +27,9 @@ public record UnpackedImage(
   private static final String DEFAULT_PATH =
       "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
-  /// The options are set by the script, so that they don't apply to the image's `BASH_ENV`. With
-  /// `command`, a shell that lacks `pipefail` doesn't exit.
+  /// Makes the shell stop on errors. The options are set inside the script, so that they don't
+  /// apply to the image's `BASH_ENV`. Using `command` keeps a shell that lacks `pipefail` from
+  /// exiting.
   private static final String STRICT_MODE = "set -eu; command set -o pipefail 2> /dev/null || :; ";
 
   /// @param root the folder with the image's files, after [ImageFiles#prepare]
@@ -58,7 +59,8 @@ public record UnpackedImage(
         shell);
   }
 
-  /// The words that run a command line in the image's shell, if it has one.
+  /// Returns the arguments that run a command line in the image's shell, or empty if it has no
+  /// shell.
   Optional<List<String>> words(String commandLine) {
     return shell.map(program -> List.of(program, "-c", STRICT_MODE + commandLine));
   }

@@ -13,10 +13,12 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.util.Optional;
 
-/// Wraps a plug-in's call. The split is read once and cached, so the plug-in can't change it later.
+/// Adapts a plug-in's call to the internal [Call] interface, and guards against plug-in code that
+/// throws, hangs or returns invalid values. The way the input is split is read once and cached, so
+/// the plug-in can't change it later.
 ///
-/// @param summary computes the result from the states of all pieces. Empty if the pieces write the
-///   result themselves
+/// @param summary computes the job's result from the *states* (intermediate results) of all tasks.
+///   Empty if the tasks write the result themselves
 record GuardedCall(
     Plugin plugin, String instruction, Split split, Optional<Summary> summary, Run code)
     implements Call {

@@ -12,11 +12,13 @@ import dev.millrace.program.Instruction;
 import java.util.Optional;
 import java.util.function.Function;
 
-/// Wraps a plug-in's instruction, with the description that it gave when it was loaded.
+/// Adapts a plug-in's instruction (a program that it provides) to the internal [Instruction]
+/// interface, and guards all calls into the plug-in's code.
 ///
 /// @param calls the plug-in's function that turns options into a call
-/// @param semantics derived from the jar's bytes, so that results recorded by a different jar are
-///   never reused
+/// @param info the description that the instruction gave when it was loaded
+/// @param semantics a version number derived from the jar's bytes, so that results recorded by a
+///   different jar are never reused
 record GuardedInstruction(
     Plugin plugin,
     Function<Options, dev.millrace.plugin.Call> calls,

@@ -14,13 +14,14 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.Supplier;
 
-/// A piece as a plug-in sees it. Only the task's thread may use it, except for [#check] and [#log].
+/// A task's input and services, as a plug-in sees them. Only the task's thread may use it, except
+/// for [#check] and [#log].
 final class GuardedPiece implements Piece {
   /// Small reads are served from a buffer of this size.
   private static final int BUFFER_BYTES = 64 << 10;
 
-  /// The minimum interval between full checks. A plug-in may call `check` after every line, which
-  /// is too often to make a request each time.
+  /// The minimum interval between full cancellation checks. A plug-in may call `check` after every
+  /// line, which is too often to consult the task's context each time.
   private static final long CHECK_NANOS = 5_000_000L;
 
   private final Clock clock = Clock.system();

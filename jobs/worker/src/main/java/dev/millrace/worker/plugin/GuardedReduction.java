@@ -8,8 +8,9 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.util.List;
 
-/// Runs the final step of a plug-in's summary. It flushes the result periodically, which is where a
-/// cancelled job stops.
+/// Runs the final step of a plug-in's `Summary`, which combines the intermediate results of all
+/// tasks into the job's result. The output is flushed periodically, because that is where
+/// cancellation is detected.
 record GuardedReduction(Plugin plugin, String instruction, Summary summary)
     implements Combine.Reduction {
   @Override

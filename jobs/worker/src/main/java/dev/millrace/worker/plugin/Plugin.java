@@ -47,7 +47,7 @@ final class Plugin {
     this.threads =
         new ThreadPoolExecutor(
             0,
-            Integer.MAX_VALUE, // Each call has a waiting caller or counts as left behind.
+            Integer.MAX_VALUE, // Each call has a waiting caller or counts as abandoned.
             IDLE_SECONDS,
             TimeUnit.SECONDS,
             new SynchronousQueue<>(),

@@ -15,9 +15,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// One call into a plug-in. A piece runs on its task's thread ([#runHere]). Calls that have no
-/// task, or that can't check whether they are still wanted, run on one of the plug-in's own threads
-/// for parsing and reducing ([#runApart]).
+/// One call into a plug-in's code, which can be abandoned if the plug-in hangs. Processing a task's
+/// input happens on the task's own thread ([#runHere]). Other calls, such as parsing options or
+/// combining results, have no task or can't check for cancellation, so they run on one of the
+/// plug-in's threads ([#runApart]).
 ///
 /// ```
 ///   running ──────────────────────────────► ended
@@ -29,9 +30,10 @@ import org.slf4j.LoggerFactory;
 ///   left behind ──────────────────────────────┘
 /// ```
 ///
-/// The plug-in reaches Millrace only through [#ask]. When the call is *stopped*, all further
-/// requests fail in the same way, and the result is ignored. So a call that is *left behind* can
-/// continue to run, but can no longer use Millrace, and another thread may clean up after it.
+/// The plug-in reaches Millrace only through *requests*, such as reading or writing, which go
+/// through [#ask]. When the call is *stopped*, all further requests fail in the same way, and the
+/// result is ignored. So a call that is *left behind* (abandoned) can continue to run, but can no
+/// longer use Millrace, and another thread may clean up after it.
 ///
 /// @param <T> the type that the plug-in returns
 final class PluginInvocation<T> {
@@ -245,10 +247,10 @@ final class PluginInvocation<T> {
     }
   }
 
-  /// Serves a request on the thread of the call. The request sees neither the plug-in's class
-  /// loader nor its interrupt.
+  /// Serves a plug-in's request on the thread of the call. While the request runs, the plug-in's
+  /// context class loader and interrupt flag are set aside.
   ///
-  /// @param what what the plug-in does, as in `it read`
+  /// @param what a description of the plug-in's action for error messages, such as `it read`
   /// @throws MillraceException the failure of this or of an earlier request, CANCELLED, or
   ///   PLUGIN_FAILED on any other thread
   /// @throws StackOverflowError before anything is done, when the stack is almost full

@@ -26,7 +26,8 @@ import java.util.jar.JarFile;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// One jar in the plug-ins folder, with its own class loader.
+/// One jar in the plug-ins folder, with its own class loader. It loads and validates the
+/// *instructions* (programs) that the jar provides.
 final class PluginJar implements AutoCloseable {
   static final String SERVICE = "META-INF/services/" + Instruction.class.getName();
 
@@ -164,7 +165,8 @@ final class PluginJar implements AutoCloseable {
         version);
   }
 
-  /// An example that can't be shown is left out.
+  /// Returns an instruction's usage example, or an empty string if it is blank, too long or not a
+  /// single line.
   private static String example(String given) {
     return isBad(given, EXAMPLE) ? "" : given;
   }

@@ -18,9 +18,10 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Loads a home's plug-ins: every jar in one folder, in name order, each with its own class loader
-/// below Millrace's. An unusable jar is skipped entirely, with one line in the log, and the others
-/// are still loaded. See decision 14.
+/// Loads a node's plug-ins, which are jars that add *instructions* (programs). Every jar in one
+/// folder is loaded, in name order, each with its own class loader below Millrace's. An unusable
+/// jar is skipped entirely, with one line in the log, and the others are still loaded. See decision
+/// 14.
 public final class Plugins implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Plugins.class);
 

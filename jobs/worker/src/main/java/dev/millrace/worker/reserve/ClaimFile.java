@@ -8,9 +8,13 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 
-/// A resource claim and its owning process, encoded as the name of an empty file:
+/// A *claim*, which is a process's request to reserve memory and cores for a command. Claims are
+/// shared between processes as empty files, and this class encodes their names:
 /// `PROCESS_START_ARRIVAL_BYTES_MILLICORES.granted`, or `.waiting`. Other releases on the same
 /// machine read these names too.
+///
+/// @param startTicks the process's start time, which distinguishes it from an earlier process with
+///   the same id
 record ClaimFile(long process, long startTicks, ResourceClaim claim) {
   private static final Pattern NAME =
       Pattern.compile(

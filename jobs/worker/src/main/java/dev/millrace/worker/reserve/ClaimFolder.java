@@ -14,7 +14,8 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The folder in which the processes of one user keep their claims.
+/// The folder in which one user's worker processes record their *claims*: the memory and cores that
+/// they have reserved for commands, or are waiting for. Each claim is an empty [ClaimFile].
 final class ClaimFolder {
   private static final Logger LOG = LoggerFactory.getLogger(ClaimFolder.class);
 

@@ -10,14 +10,18 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// Waits for a claim to be removed. It polls at first, because setting up inotify costs more than a
-/// short wait, and keeps polling if the user has no inotify instance left. Not thread-safe.
+/// Waits for another command to release its reserved memory and cores. Each reservation is a file
+/// (a *claim*) in a [ClaimFolder], so this waits for a file to be deleted.
+///
+/// It polls at first, because setting up inotify costs more than a short wait, and keeps polling if
+/// the user has no inotify instance left. Not thread-safe.
 final class ClaimWatcher implements AutoCloseable {
   private static final String WHAT = "room for a command";
   private static final Duration POLL = Duration.ofMillis(20);
   private static final int POLLS_BEFORE_WATCHING = 10;
 
-  /// A cancellation, or the death of a claim's process, causes no event.
+  /// The longest wait for an inotify event. A limit is needed because neither a cancellation nor
+  /// the death of a claim's process causes an event.
   private static final long FALLBACK_MILLIS = 500;
 
   private final Path folder;
@@ -65,7 +69,8 @@ final class ClaimWatcher implements AutoCloseable {
         service.close();
       }
     } catch (IOException _) {
-      // The caller may hold a reservation by now, which a failure would leak.
+      // Ignored, because the caller may already have been granted its claim, and throwing here
+      // would leak it.
     }
   }
 }

@@ -13,12 +13,13 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// Reservations that all processes of one user on a Linux machine share, whatever their homes. See
-/// decision 117.
+/// Reserves memory and cores for commands, across all of one user's Millrace processes on a Linux
+/// machine, even if they have different data directories. Each reservation is recorded as a *claim*
+/// file in a shared folder. See decision 117.
 ///
 /// There is no lock, so a process that is stopped or killed at any point blocks no other. A claim
-/// is first written as granted, and then checked against the others. Of two that do so at the same
-/// time, at least one sees the other and steps back.
+/// is first written as granted, and then checked against the others. If two processes do so at the
+/// same time, at least one sees the other's claim and withdraws its own if both don't fit.
 public final class MachineReservations implements Reservations {
   private static final Path SHARED_MEMORY = Path.of("/dev/shm");
 

@@ -6,7 +6,7 @@ import java.io.IOException;
 
 /// Reserves memory and cores for the commands of a worker. Thread-safe.
 public interface Reservations {
-  /// Grants everything at once.
+  /// An implementation without limits, which grants every request immediately.
   Reservations NONE =
       new Reservations() {
         @Override

@@ -13,8 +13,9 @@ import java.util.LinkedHashMap;
 import java.util.SequencedMap;
 import org.jspecify.annotations.Nullable;
 
-/// Stores the contents of one run's scratch files, encrypted on disk. Files are identified by
-/// number, and unwritten ranges read as zeros. The caller tracks their sizes. Not thread-safe.
+/// Stores the contents of one command's temporary (scratch) files, encrypted on disk. Files are
+/// identified by number, and unwritten ranges read as zeros. The caller tracks their sizes. Not
+/// thread-safe.
 final class EncryptedFiles implements AutoCloseable {
   private static final int BATCH_BLOCKS = 32;
   private static final int MAX_OPEN = 32;

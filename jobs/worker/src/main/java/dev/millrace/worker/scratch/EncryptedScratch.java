@@ -26,9 +26,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Gives commands scratch folders on disk, through one FUSE mount. Each run has a key that exists
-/// only in memory, so data left behind by a killed process or a power cut can't be read. Nothing on
-/// the machine is changed before first use. Thread-safe. See decision 118.
+/// Gives commands folders for temporary files on disk, through one FUSE mount. Each execution of a
+/// command gets its own [ScratchTree] and an encryption key that exists only in memory, so data
+/// left behind by a killed process or a power cut can't be read. Nothing on the machine is changed
+/// before first use. Thread-safe. See decision 118.
 public final class EncryptedScratch implements DiskScratch {
   private static final Logger LOG = LoggerFactory.getLogger(EncryptedScratch.class);
 

@@ -47,7 +47,7 @@ final class FileContent {
   @GuardedBy("this")
   private @Nullable StoredFile stored;
 
-  /// The upload is under way while [#stored] is null.
+  /// The file's upload, if it has one. It is still in progress as long as [#stored] is null.
   @GuardedBy("this")
   private @Nullable Upload upload;
 
@@ -93,7 +93,9 @@ final class FileContent {
     return remote;
   }
 
-  /// @param uploads begins an upload for this file, if it may have one
+  /// Writes bytes at an offset.
+  ///
+  /// @param uploads begins an upload for this file, or returns empty if the file must stay local
   synchronized void write(ByteBuffer source, long offset, Supplier<Optional<Upload>> uploads) {
     long end = offset + source.remaining();
     onlyAppended &= offset == sizeBytes && stored == null;

@@ -7,7 +7,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// A file, link or folder of a [ScratchTree], whose lock guards the fields that aren't volatile.
+/// A file, link or folder in a command's temporary file system, a [ScratchTree]. The tree's lock
+/// guards the fields that aren't volatile.
 final class Inode {
   final int number;
   final Entry.Kind kind;

@@ -43,7 +43,8 @@ final class OpenFile implements FileTree.Handle {
         stored.ifPresent(source -> blocks(source).read(target, offset));
         return target;
       } catch (MillraceException e) {
-        // A concurrent write may have moved the bytes to scratch, and freed their upload.
+        // A concurrent write may have moved the bytes to local storage and discarded their upload.
+        // In that case, read them again.
         if (file.content.inStore().equals(stored)) {
           throw e;
         }

@@ -6,10 +6,10 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.function.LongUnaryOperator;
 
-/// The folder in which a worker keeps the encrypted scratch files of its commands.
+/// The folder in which a worker keeps the encrypted temporary (scratch) files of its commands.
 ///
 /// @param folder a dedicated folder, which is created and removed as needed
-/// @param headRoom the bytes that the store keeps free, for a disk of a given size
+/// @param headRoom returns the number of bytes that the store keeps free on a disk of a given size
 public record ScratchDisk(Path folder, LongUnaryOperator headRoom) {
   /// The disk space that scratch files may still use. They leave twice the store's reserved space
   /// free, so that the store can still write when scratch is full.

@@ -12,8 +12,8 @@ import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.function.Supplier;
 
-/// Keeps the scratch of one run within its limits: its size, the free space of the disk, and the
-/// worker's heap. Thread-safe.
+/// Stores one command's temporary (scratch) files, and enforces three limits on them: the command's
+/// scratch size, the free space on the disk, and the worker's heap budgets. Thread-safe.
 final class ScratchSpace implements AutoCloseable {
   /// The heap budgets, in bytes, that all runs of a worker share.
   ///
@@ -130,7 +130,8 @@ final class ScratchSpace implements AutoCloseable {
     }
   }
 
-  /// Runs a call that may use the store. Its failure is remembered, and the program gets EIO.
+  /// Runs a call that may use the store. If it fails, the failure is remembered and the program
+  /// gets EIO.
   <T> T withStore(Supplier<T> call) {
     try {
       return call.get();
@@ -157,8 +158,8 @@ final class ScratchSpace implements AutoCloseable {
     return number.errnoException();
   }
 
-  /// The first failure that the worker caused. The command only got an error number, and may have
-  /// ignored it.
+  /// Returns the first failure on the worker's side, such as a full disk. The command only got an
+  /// error number for it, and may have ignored that.
   synchronized Optional<MillraceException> failure() {
     return failure;
   }

@@ -27,8 +27,9 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The writable folders of one run. Names and attributes are in memory. Stored files and folders
-/// can be attached before the run starts; a stored folder is listed when it is first used.
+/// The writable file system that one command sees through FUSE. Names and attributes are kept in
+/// memory. Files and folders from the store can be attached before the command starts; a stored
+/// folder is listed when it is first used.
 ///
 /// Thread-safe. The tree's lock is never held while a [FileContent] is read or changed, so a slow
 /// transfer delays only the programs that use that file.
@@ -291,7 +292,7 @@ public final class ScratchTree implements InodeTree, AutoCloseable {
       throw Errno.EROFS.errnoException();
     }
     if (inode.kind == Entry.Kind.FOLDER) {
-      var _ = children(inode); // A folder that isn't loaded counts as unchanged.
+      var _ = children(inode); // Load it now, because an unloaded folder counts as unchanged.
     }
     return inode;
   }
@@ -385,8 +386,9 @@ public final class ScratchTree implements InodeTree, AutoCloseable {
     return referenced(inode);
   }
 
-  /// A file in a read-only or single-file bind would be on another mount in a container, so it
-  /// can't be linked. Tools such as `cp -l` and Python's `shutil` then copy it.
+  /// Creates a hard link. In a container, a read-only or individually attached file would be on
+  /// another mount, so linking it fails with `EXDEV`. Tools such as `cp -l` and Python's `shutil`
+  /// then copy it.
   @Override
   public synchronized Node link(int number, int folder, String name) {
     Inode inode = inode(number);

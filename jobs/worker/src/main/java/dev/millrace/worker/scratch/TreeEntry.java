@@ -31,8 +31,8 @@ public interface TreeEntry extends StoredFile {
     return found;
   }
 
-  /// The stored entry or finished [Upload] that has exactly the same bytes. For a folder, it is the
-  /// stored folder, as long as nothing in it can have changed.
+  /// Returns the stored entry or finished [Upload] that has exactly the same bytes, if there is
+  /// one. A folder returns its stored folder as long as nothing in it can have changed.
   Optional<StoredFile> source();
 
   /// Notes that a program has opened this file and can see its bytes.

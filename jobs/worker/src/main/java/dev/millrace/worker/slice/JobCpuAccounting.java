@@ -9,13 +9,15 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
-/// Tracks the time that jobs and levels have received, and decides which job runs next. It uses
-/// start-time fair queueing (Goyal, Vin and Cheng, 1996) twice: among the levels, and among the
-/// jobs in each level.
+/// Tracks the time that jobs have received on this worker, and decides which job gets a slot next.
+/// Jobs are grouped into `QueueLevels` by how much time they have used, and a *pipeline* is one
+/// task attempt that competes for a slot. This class uses start-time fair queueing (Goyal, Vin and
+/// Cheng, 1996) twice: among the levels, and among the jobs in each level.
 ///
-/// Each level has a *pace*: its charged time, weighted so that all levels advance equally fast when
-/// each gets its target share. Within a level, each job has a *served* time. Both count only time
-/// during which some pipeline was waiting, so using an uncontended slot costs nothing.
+/// Each level has a *pace*: its time, weighted by job priority and scaled so that all levels
+/// advance equally fast when each gets its target share. Within a level, each job has a *served*
+/// time. Both count only time during which some pipeline was waiting, so using an uncontended slot
+/// costs nothing.
 ///
 /// The *virtual* pace is that of the level that most recently got a slot, and each level likewise
 /// has a virtual served time. When a job starts waiting or changes level, it and its level are
@@ -27,7 +29,8 @@ import java.util.concurrent.TimeUnit;
 ///
 /// Not thread-safe. Times are nanoseconds of one monotonic clock.
 final class JobCpuAccounting {
-  /// How many of the most recent jobs with no pipeline on this worker have their usage remembered.
+  /// How many jobs that currently have no task on this worker have their usage remembered. The most
+  /// recent ones are kept.
   static final int IDLE_JOBS = 10_000;
 
   /// The most CPU time that one report can charge beyond the time for which the slot was held.
@@ -89,7 +92,7 @@ final class JobCpuAccounting {
     return usage;
   }
 
-  /// A pipeline of the job has ended.
+  /// Records that one of the job's pipelines has ended.
   void close(JobCpuUsage usage) {
     usage.pipelines--;
     if (usage.pipelines == 0) {

@@ -3,21 +3,22 @@ package dev.millrace.worker.slice;
 import dev.millrace.model.Priority;
 import java.util.concurrent.TimeUnit;
 
-/// The levels of the multilevel feedback queue. Level 0 holds the jobs that have used the least
-/// time, and each level's target share is half that of the level before it.
+/// The levels of the multilevel feedback queue that shares a worker's slots among jobs. Level 0
+/// holds the jobs that have used the least time, and a job moves to the next level after 1, 10, 60
+/// and 300 seconds. Each level's target share of the slots is half that of the level before it.
 ///
 /// Time is *charged* according to priority: one second counts as a quarter of a second for a
 /// high-priority job, and as four seconds for a low-priority job. An urgent job therefore counts as
 /// small for four times as long, and gets four times as much time as a normal job in its level. All
-/// accounts are in charged nanoseconds unless stated otherwise.
+/// times are in charged nanoseconds unless stated otherwise.
 final class QueueLevels {
   static final int COUNT = 5;
 
-  /// How long a pipeline keeps its slot while others wait.
+  /// How long a task keeps its slot while others wait.
   static final long QUANTUM_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  /// How long a pipeline of level 0 keeps its slot while others wait. Small work takes turns
-  /// quickly.
+  /// How long a task of a job in level 0 keeps its slot while others wait. It is shorter so that
+  /// small jobs take turns quickly.
   static final long SMALL_QUANTUM_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
   private static final long[] FROM_NANOS = {
@@ -59,8 +60,8 @@ final class QueueLevels {
     return level == 0 ? SMALL_QUANTUM_NANOS : QUANTUM_NANOS;
   }
 
-  /// Returns how far charged time advances a level's pace. Levels that get their target shares
-  /// advance equally fast.
+  /// Scales charged time by a level's share, so that all levels advance equally fast when each gets
+  /// its target share. The result is added to the level's *pace* in `JobCpuAccounting`.
   static long pace(int level, long chargedNanos) {
     return chargedNanos << level;
   }

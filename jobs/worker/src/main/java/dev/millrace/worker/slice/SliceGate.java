@@ -13,9 +13,9 @@ import java.util.OptionalLong;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
-/// Shares a worker's slots among tasks by time slicing: one pipeline runs in each slot while the
-/// others wait. It adds locking and waiting to [SliceQueue], and has no thread of its own.
-/// Thread-safe.
+/// Shares a worker's slots among tasks by time slicing. Each task attempt has a `SlotHandle` as its
+/// handle, and one pipeline runs in each slot while the others wait. This class adds locking and
+/// waiting to [SliceQueue], which makes the decisions, and has no thread of its own. Thread-safe.
 ///
 /// A waiting pipeline can also take the slot of a pipeline that should have yielded but didn't
 /// check in time.
@@ -32,7 +32,8 @@ public final class SliceGate {
   @GuardedBy("lock")
   private final Map<SliceQueue.Entry, SlotHandle> handles = new HashMap<>();
 
-  /// Written only under the lock.
+  /// Whether any pipeline is waiting for a slot or has overrun its turn. Written only under the
+  /// lock.
   private volatile boolean contended;
 
   /// @param slots how many pipelines may run at once
@@ -96,8 +97,8 @@ public final class SliceGate {
     }
   }
 
-  /// Whether the pipeline has to call [#giveWay]. If not, and its quantum is over, another quantum
-  /// begins.
+  /// Returns whether the pipeline must now yield its slot by calling [#giveWay]. If not, and its
+  /// quantum (time slice) is over, another quantum begins.
   ///
   /// @param cpuNanos the CPU time used since the pipeline's last report. If empty, its time in the
   ///   slot counts instead

@@ -71,7 +71,7 @@ final class SliceQueue {
     private State state = State.WAITING;
     private int slot;
     private boolean cameBack;
-    private boolean asked; // whether it must yield at lookNanos
+    private boolean asked; // whether it must yield at its next check
     private long sliceNanos; // when its quantum began
     private long heldFromNanos;
     private long heldNanos; // unreported time before heldFromNanos

@@ -26,7 +26,7 @@ public final class SlotHandle {
   final JobId job;
   final Priority priority;
 
-  /// This condition is signalled when the pipeline gets a slot, or is abandoned.
+  /// Signalled when the pipeline gets a slot, or is abandoned.
   final Condition changed;
 
   /// This flag is set under the gate's lock, together with a signal to the thread that may be
@@ -37,7 +37,7 @@ public final class SlotHandle {
   /// the pipeline's thread.
   SliceQueue.@Nullable Entry entry;
 
-  /// Written by the gate.
+  /// The current or most recent slot number. Written by the gate.
   volatile int slot;
 
   private final SliceGate gate;
@@ -141,13 +141,15 @@ public final class SlotHandle {
     gate.abandon(this);
   }
 
-  /// Takes the slot away from a thread that doesn't return. All its time in the slot is charged.
+  /// Takes the slot away from a thread that is stuck, for example in a plug-in. All its time in the
+  /// slot is charged.
   public void evict() {
     gate.leave(this, OptionalLong.empty());
   }
 
-  /// Attaches external work, such as a child process, to this pipeline. Only one can be attached at
-  /// a time.
+  /// Attaches external work (a *companion*), such as a child process, whose CPU time is charged to
+  /// this pipeline and which is suspended while the pipeline has no slot. Only one can be attached
+  /// at a time.
   public void attachExternalWork(ExternalWork other) {
     Check.that(externalWork == null, "a second companion");
     companionCpuNanos = other.cpuNanos();
@@ -177,7 +179,7 @@ public final class SlotHandle {
         - threadCpuNanos.orElse(0);
   }
 
-  /// How long the pipeline has waited for slots in all.
+  /// Returns the total time for which the pipeline has waited for slots.
   public long waitedNanos() {
     return waitedNanos;
   }

@@ -20,13 +20,15 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// Finds what a command changed, by comparing its writable binds with the snapshot. Only the final
+/// Finds what a workflow step's command changed, by comparing its writable binds (the stored files
+/// and folders mounted in its container) with the `Snapshot` from before it ran. Only the final
 /// state counts, so a temporary file that was removed again is no change. Named pipes and sockets
 /// can't be stored, and are left out. Not thread-safe.
 ///
 /// The store has no real folders. A folder exists while there is a key below it, so it needs a
-/// marker only if it is empty or has an unusual mode. For example, after `mv a/x y`, the changes
-/// are a copy of `a/x` to `y`, the removal of `a/x`, and the new marker `a/` if `a` is now empty.
+/// marker (a key ending in `/`) only if it is empty or has an unusual mode. For example, after `mv
+/// a/x y`, the changes are a copy of `a/x` to `y`, the removal of `a/x`, and the new marker `a/` if
+/// `a` is now empty.
 final class ChangeDetector {
   /// A file, link or folder marker whose bytes must be stored.
   record NewFile(ObjectKey key, TreeEntry content, FileAttributes attributes) {}
@@ -68,7 +70,7 @@ final class ChangeDetector {
     }
   }
 
-  /// Returns whether anything is stored under this name afterwards.
+  /// Records the changes at one path, and returns whether a file or folder exists there afterwards.
   private boolean compare(
       String path, String key, @Nullable TreeEntry before, @Nullable TreeEntry after) {
     Entry.Kind kind = after == null ? null : after.kind();
@@ -107,6 +109,8 @@ final class ChangeDetector {
     }
   }
 
+  /// Records the changes in a folder and below it.
+  ///
   /// @param bound whether this is the bound folder itself, which may not have existed before
   private void compareFolder(
       String path,

@@ -13,8 +13,8 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/// Reduces the paths of a step's binds to a few mounts, because bubblewrap needs several
-/// milliseconds for each mount.
+/// Chooses a few mount points that cover all the paths at which a workflow step's container sees
+/// stored files (its binds), because bubblewrap needs several milliseconds for each mount.
 ///
 /// A folder that is missing or empty in the image can be replaced as a whole. For example, the
 /// binds `/var/lib/cwl/a/x.bam` and `/var/lib/cwl/b/y.bam` need only the mount `/var/lib/cwl`, if

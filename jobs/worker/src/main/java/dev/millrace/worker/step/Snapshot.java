@@ -31,20 +31,24 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// The stored files of a step as they were when it was accepted. Nothing is fetched before it is
-/// needed, and each folder is listed at most once. Thread-safe.
+/// A read-only view of the stored files and folders that a workflow step mounts (its binds), as
+/// they were when the step was accepted. Nothing is fetched before it is needed, and each folder is
+/// listed at most once. Thread-safe.
 final class Snapshot implements AutoCloseable {
-  /// The time of a folder that has no marker. It must be the same in every run.
+  /// The modification time shown for a folder that has no marker (a stored key ending in `/`). It
+  /// must be the same in every run.
   private static final Instant FOLDER_TIME = Instant.parse("2000-01-01T00:00:00Z");
 
   static final int FOLDER_MODE = 0755;
   private static final int FILE_MODE = 0644;
   private static final int MAX_LINK_BYTES = 4095;
 
-  /// A folder is listed as a whole, and may take about a quarter of the heap.
+  /// The maximum number of entries in a folder. A folder's listing is held in memory as a whole,
+  /// and may take about a quarter of the heap.
   private static final long MAX_FOLDER_ENTRIES = Runtime.getRuntime().maxMemory() / 2048;
 
-  /// Longer than the store's own retries take, so that the store's more specific error is reported.
+  /// How long a request may make no progress. This is longer than the store's own retries take, so
+  /// that the store's more specific error is reported.
   private static final Duration IDLE_TIMEOUT = Duration.ofMinutes(2);
 
   private final Function<ListRequest, ListPage> lister;
@@ -57,6 +61,8 @@ final class Snapshot implements AutoCloseable {
     this.opener = opener;
   }
 
+  /// Returns the stored file or folder that a bind refers to.
+  ///
   /// @throws MillraceException NO_SUCH_KEY if a bound file doesn't exist
   TreeEntry find(Step.Bind bind) {
     if (bind.isFolder()) {
@@ -74,7 +80,7 @@ final class Snapshot implements AutoCloseable {
                         Text.printable(bind.path()), bind.bucket(), Text.printable(bind.key()))));
   }
 
-  /// The versions whose bytes the command could see.
+  /// Returns the versions of the files that the command has opened.
   List<VersionId> opened() {
     return List.copyOf(opened);
   }

@@ -30,8 +30,9 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The files and folders of one run of a step. They form one tree with the same paths as in the
-/// container. Only the task's thread uses it.
+/// Provides the files and folders that a workflow step's container sees: its binds (stored files
+/// and folders) and its temporary folders. They form one tree with the same paths as in the
+/// container, which is exposed through FUSE or as a copy. Only the task's thread uses it.
 final class StepFolders implements AutoCloseable {
   /// How many bound files are looked up at the same time.
   private static final int LOOKUPS_AT_ONCE = 16;
@@ -152,8 +153,8 @@ final class StepFolders implements AutoCloseable {
     return mountPointOf(path).map(binds::get).filter(bind -> !bind.writable()).isPresent();
   }
 
-  /// Starts an early upload, but only for a file that will probably be published. Any thread may
-  /// call this.
+  /// Starts uploading a file while the command is still writing it, but only if the file will
+  /// probably be published. Any thread may call this.
   private Optional<Upload> beginUpload(String path) {
     return mountPointOf(path)
         .map(binds::get)

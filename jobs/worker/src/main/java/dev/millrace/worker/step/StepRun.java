@@ -23,7 +23,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// Runs a step's command on this worker, and collects what it changed.
+/// Runs the command of a workflow step in its container image on this worker, and collects its exit
+/// status, its output streams and the stored files that it changed.
 public final class StepRun {
   private final Step step;
   private final Optional<ObjectRef> image;

@@ -32,17 +32,20 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/// Stores the bytes that one attempt of a step produces: its two streams, the large files that are
-/// uploaded while it runs, and the other changed files at its end. Closing it frees everything that
-/// hasn't been handed over with [#keep]. Thread-safe.
+/// Stores the bytes that one attempt of a workflow step produces: its standard output and error,
+/// the large files that are uploaded early, while the command is still writing them, and the other
+/// changed files when it ends. Closing the writer frees everything that hasn't been handed over
+/// with [#keep]. Thread-safe.
 public final class StepWriter implements AutoCloseable {
-  /// An upload holds a chunk buffer for as long as the command keeps its file open.
+  /// The number of concurrent early uploads. Each holds a chunk buffer for as long as the command
+  /// keeps its file open.
   private static final int MAX_EARLY_UPLOADS = 1;
 
-  /// Early uploads may be of temporary files, and must leave version ids for the published files.
+  /// No early upload starts once this many version ids have been used. Such uploads may turn out to
+  /// be temporary files, and enough ids must remain for the published files.
   private static final int MAX_EARLY_VERSIONS = 40_000;
 
-  /// Small files are sent together, so that they share their disk syncs.
+  /// How many small files are stored concurrently, so that they share their disk syncs.
   private static final int SMALL_FILES_AT_ONCE = 256;
 
   private static final int LARGE_FILES_AT_ONCE = 4;
@@ -85,8 +88,8 @@ public final class StepWriter implements AutoCloseable {
     return new Version(new ObjectKey(name), true, false, () -> {});
   }
 
-  /// Stores the files that aren't in the store yet. Files of up to 4 KiB travel inside the report,
-  /// as far as it has space, and so need no chunk and no disk sync of their own.
+  /// Stores the files that aren't in the store yet. Files of up to 4 KiB are sent inside the step's
+  /// report while it has space, and so need no chunk and no disk sync of their own.
   List<Written> store(List<ChangeDetector.NewFile> files) {
     List<Written> written = new ArrayList<>();
     List<ChangeDetector.NewFile> inline = new ArrayList<>();
@@ -134,7 +137,8 @@ public final class StepWriter implements AutoCloseable {
     List.copyOf(versions).forEach(Version::discard);
   }
 
-  /// One new version. Its writer starts with the first byte. Thread-safe.
+  /// One new file version that is being written. Its `ContentWriter` is created with the first
+  /// byte. Thread-safe.
   final class Version extends BlockOutput implements Upload, StoredFile {
     private final VersionWriteSpec output;
     private final Runnable whenEnded;

@@ -28,8 +28,9 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/// An unencrypted copy of a step's tree on the worker's disk, for machines without FUSE. It can't
-/// tell which files the command opens, so all of them count as opened.
+/// An unencrypted copy, on the worker's disk, of the stored files that a workflow step mounts. It
+/// is used on machines without FUSE. It can't tell which files the command opens, so all of them
+/// count as opened.
 final class TreeCopy implements AutoCloseable {
   private static final int TYPE_BITS = 0170000;
   private static final int PERMISSION_BITS = 01777;
@@ -42,7 +43,8 @@ final class TreeCopy implements AutoCloseable {
   private final Path folder;
   private final Predicate<String> readOnly;
 
-  /// The stored files by their [OnDisk#fingerprint] when they were copied.
+  /// Maps the [OnDisk#fingerprint] that each file had when it was copied to its stored original, so
+  /// that unchanged files can be recognized afterwards.
   private final Map<Map<String, Object>, StoredFile> originals = new HashMap<>();
 
   /// @param folder an empty folder, which is removed on close
@@ -57,6 +59,8 @@ final class TreeCopy implements AutoCloseable {
     return folder;
   }
 
+  /// Copies the tree under `root` to the folder.
+  ///
   /// @param progress is called before each file
   /// @throws MillraceException IO_ERROR, and any error from reading the store
   void fill(TreeEntry root, Runnable progress) {
@@ -193,7 +197,8 @@ final class TreeCopy implements AutoCloseable {
       return found;
     }
 
-    /// The command may have taken away the owner's permissions.
+    /// Returns the path, after restoring the owner's permissions if the command has taken them
+    /// away.
     private Path readable() throws IOException {
       if (!Files.isReadable(path) || (Files.isDirectory(path) && !Files.isExecutable(path))) {
         Files.setAttribute(path, "unix:mode", OWNER_BITS);

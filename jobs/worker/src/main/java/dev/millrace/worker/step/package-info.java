@@ -1,5 +1,5 @@
-/// Runs the steps of pipelines: commands in an image that see stored files at paths of their
-/// choice, and whose changes are published afterwards.
+/// Runs workflow steps: commands in a container image that see stored files at paths of their
+/// choice (their *binds*), and whose changes are published afterwards.
 ///
 /// Start with [dev.millrace.worker.step.StepRun]. It attaches the step's binds from a `Snapshot` to
 /// a [dev.millrace.worker.scratch.ScratchTree], and mounts a few of the tree's folders in the

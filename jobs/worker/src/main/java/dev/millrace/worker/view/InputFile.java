@@ -10,8 +10,9 @@ import dev.millrace.program.StoredFile;
 import java.io.IOException;
 import java.io.OutputStream;
 
-/// Presents one whole input of a piece as a file, for one run. Reads are serialized, because only
-/// one thread at a time may use a piece.
+/// Presents one whole input of a task as a file that a command can open by path, for one execution
+/// of the command. Reads are serialized, because only one thread at a time may use the task's
+/// `PieceInput`.
 public final class InputFile implements StoredFile {
   private final PieceInput input;
   private final Segment segment;
@@ -20,14 +21,15 @@ public final class InputFile implements StoredFile {
   @GuardedBy("this")
   private boolean closed;
 
-  /// The piece and the buffer belong to this file until its run has ended.
+  /// Creates the file. Nothing else may use `input` or `buffer` until the command has ended.
   public InputFile(PieceInput input, Segment segment, byte[] buffer) {
     this.input = input;
     this.segment = segment;
     this.buffer = buffer;
   }
 
-  /// The last part of the input's name, because many tools look at the extension.
+  /// Returns the file name to show to the command. It is the last part of the input's name, because
+  /// many tools look at the extension.
   String name() {
     String last = segment.label().substring(segment.label().lastIndexOf('/') + 1);
     return BucketTree.isFileName(last) && !last.equals("-") ? last : "input";

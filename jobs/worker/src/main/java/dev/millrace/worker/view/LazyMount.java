@@ -52,7 +52,7 @@ final class LazyMount implements AutoCloseable {
     this.owner = owner;
   }
 
-  /// Mounts unless it is mounted. Returns false when FUSE does not work.
+  /// Mounts the file system if it isn't mounted yet. Returns false if FUSE doesn't work.
   synchronized boolean ensure() {
     return mounted() || (Clock.system().nanoTime() - nextTryNanos >= 0 && mount().isEmpty());
   }

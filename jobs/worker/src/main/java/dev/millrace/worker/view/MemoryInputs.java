@@ -29,15 +29,17 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Copies small inputs to a private folder on a tmpfs, because a copy costs less than the FUSE
-/// requests for opening and reading a file. Whenever a copy can't be made, the caller uses FUSE
-/// instead. Thread-safe. See decision 247.
+/// Copies a command's small input files to a private folder on a tmpfs, because a copy costs less
+/// than the FUSE requests for opening and reading a file. Whenever a copy can't be made, the caller
+/// uses FUSE instead. A *run* is one execution of the command. Thread-safe. See decision 247.
 ///
 /// ```
 /// <view folder>/memory                     a link to the root, for cleaning up after a crash
 /// /dev/shm/millrace-inputs-RANDOM          the root, closed to all but the programs' user
 /// /dev/shm/millrace-inputs-RANDOM/RANDOM   the /input of one sandbox
 /// ```
+///
+/// The *view folder* is the worker's own folder in which [Views] mounts or copies stored files.
 final class MemoryInputs {
   /// The largest total size of one run's inputs.
   static final long MAX_RUN_BYTES = 256 * ByteUnits.KIB;
@@ -118,8 +120,9 @@ final class MemoryInputs {
     }
   }
 
-  /// Copies the inputs of one run. Returns nothing if they are too large, if there is no memory for
-  /// them, or if one can't be read. A damaged input must only fail a command that reads it.
+  /// Copies the inputs of one run. Returns empty if they are too large, if there is no memory for
+  /// them, or if one can't be read. A read error is not thrown, because the command should fail
+  /// only if it really reads the damaged input.
   ///
   /// @param emptyFolders supplies a reusable folder that [Copy#deleteFiles] has emptied, if there
   ///   is one
@@ -172,8 +175,9 @@ final class MemoryInputs {
     Files.setLastModifiedTime(file, MODIFIED);
   }
 
-  /// Every user can create files in the tmpfs. So if the root has been deleted, its name may now
-  /// belong to someone else, and a new one is needed.
+  /// Returns the root folder, creating it if necessary. Every user can create files in the tmpfs,
+  /// so if the root has been deleted, its name may now belong to someone else, and a new one is
+  /// needed.
   private synchronized Optional<Path> root() {
     if (!unusable && (root == null || !isOwnFolder(root))) {
       try {

@@ -9,8 +9,8 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 
-/// Exposes a [View] as a local folder: in the FUSE mount if possible, and otherwise as a copy.
-/// Thread-safe.
+/// Exposes a [View] (a read-only set of stored files) as a local folder that a command can read: in
+/// the FUSE mount if possible, and otherwise as a copy. Thread-safe.
 final class MountedView implements AutoCloseable {
   private static final long LOOK_MILLIS = 50;
 
@@ -33,7 +33,8 @@ final class MountedView implements AutoCloseable {
     return view;
   }
 
-  /// The folder in the mount. Absent when FUSE does not work.
+  /// Adds the view to the FUSE mount, and returns its folder there. Returns empty if FUSE doesn't
+  /// work, or the view has already been copied.
   Optional<Path> mounted() {
     return copied ? Optional.empty() : mount.add(name, view);
   }

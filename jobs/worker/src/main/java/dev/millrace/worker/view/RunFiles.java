@@ -10,7 +10,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// The stored files that one run of a command sees. Not thread-safe.
+/// The folders of stored files that are mounted into the sandbox for one execution (*run*) of a
+/// command, with the environment variables that point to them. Closing it releases the folders. Not
+/// thread-safe.
 public final class RunFiles implements AutoCloseable {
   private record ExposedFile(Runnable check, Runnable end) {}
 
@@ -31,7 +33,9 @@ public final class RunFiles implements AutoCloseable {
     return singleUse;
   }
 
-  /// @param end runs when the run has ended, also when this call fails
+  /// Adds a view, which is mounted at `inside` in the sandbox.
+  ///
+  /// @param end the cleanup to perform after the run. It is registered even if this call fails
   void add(MountedView placed, String inside, TaskContext context, Runnable end) {
     exposedFiles.add(new ExposedFile(readCheck(placed.view()), end));
     folders.add(new ReadOnlyFolder(placed.folder(context), inside));
@@ -42,6 +46,8 @@ public final class RunFiles implements AutoCloseable {
     add(folder, inside, readCheck(view), end);
   }
 
+  /// Adds a folder, which is mounted at `inside` in the sandbox.
+  ///
   /// @param check throws if the run may not have been able to read the folder's files
   void add(Path folder, String inside, Runnable check, Runnable end) {
     exposedFiles.add(new ExposedFile(check, end));

@@ -25,8 +25,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// A folder of stored files that never changes. A file is looked up when it is first needed.
-/// Thread-safe.
+/// A read-only folder of stored files, which a command reads through FUSE or as a copy. Its
+/// contents never change. A file is looked up in the store when it is first needed. Thread-safe.
 final class View implements FileTree, AutoCloseable {
   /// All files have the same time and mode, because a job's result may depend only on names and
   /// contents.
@@ -35,7 +35,8 @@ final class View implements FileTree, AutoCloseable {
   static final Entry FOLDER = new Entry(Entry.Kind.FOLDER, 0, MODIFIED, 0555, 1);
   private static final int FILE_MODE = 0444;
 
-  /// Longer than the store's own retries take, so that the store's more specific error is reported.
+  /// How long a read may go without progress. It is longer than the store's own retries take, so
+  /// that the store's more specific error is reported.
   private static final Duration IDLE_TIMEOUT = Duration.ofMinutes(2);
 
   /// The limit on cached file records. A small file's record contains its bytes, so those of a
@@ -106,7 +107,7 @@ final class View implements FileTree, AutoCloseable {
     }
   }
 
-  // '0' is the character after '/'.
+  // Returns the paths below a folder. '0' is the character after '/'.
   private SortedSet<String> under(String folder) {
     return folder.isEmpty() ? paths : paths.subSet(folder + "/", folder + "0");
   }

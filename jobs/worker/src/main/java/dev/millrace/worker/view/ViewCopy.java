@@ -13,9 +13,10 @@ import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.stream.Stream;
 
-/// Copies a [View] to a disk, where FUSE is not available.
+/// Copies a [View] (a read-only folder of stored files) to the local disk, for machines where FUSE
+/// is not available.
 final class ViewCopy {
-  /// How much is copied between calls of the task's `check`.
+  /// How much is copied between checks for cancellation.
   private static final long STEP_BYTES = 8 << 20;
 
   private ViewCopy() {}

@@ -13,8 +13,9 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
-/// A FUSE mount of a worker. Each [View] is a folder in it. Its root lists nothing, and a sandbox
-/// gets only the folders of its run. Thread-safe.
+/// A worker's FUSE mount, through which commands read stored files. Each [View] is a folder in it.
+/// Listing the root shows nothing, and a sandbox gets only the folders for its own command.
+/// Thread-safe.
 final class ViewMount implements FileTree, AutoCloseable {
   private final MountPoint point;
   private final LazyMount mount;
@@ -35,7 +36,8 @@ final class ViewMount implements FileTree, AutoCloseable {
       return Optional.empty();
     }
     views.put(name, view);
-    // Sandboxes are reused by path, and one that shows an earlier mount can't read anything.
+    // The path includes the mount's generation, because sandboxes are reused by path, and a sandbox
+    // that still refers to an earlier mount can't read anything.
     return Optional.of(point.path().resolve(name + "." + mount.generation()));
   }
 

@@ -36,13 +36,14 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Exposes stored files to a worker's commands as local paths. Nothing on the machine is changed
-/// before first use. Thread-safe. See decision 53.
+/// Exposes stored files to a worker's commands as local paths. Each set of files is a [View], which
+/// appears as a read-only folder. Nothing on the machine is changed before first use. Thread-safe.
+/// See decision 53.
 ///
-/// Each input has a view for its one run. A job's small inputs reuse the same folders, so that
-/// their runs can reuse sandboxes (decision 208), and the smallest are copied by [MemoryInputs].
-/// The `--with` files have one view per job, so that all runs share the kernel's cache, or the
-/// copy.
+/// Each *run* (one execution of a command) has its own view of its input. A job's small inputs
+/// reuse the same folders, so that their runs can reuse sandboxes (decision 208), and the smallest
+/// are copied by [MemoryInputs]. The `--with` files have one view per job, so that all runs share
+/// the kernel's cache, or the copy.
 public final class Views implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Views.class);
   private static final String INPUT_FOLDER = "/input";
@@ -166,7 +167,8 @@ public final class Views implements AutoCloseable {
     }
   }
 
-  /// Makes a folder that gets its inputs later. Absent when FUSE does not work.
+  /// Creates a folder for a prestarted process, whose inputs are filled in later. Returns empty if
+  /// FUSE doesn't work.
   public Optional<EmptyInputs> showLater() {
     MountedView placed = placeEmpty();
     Optional<Path> folder = placed.mounted();
@@ -311,14 +313,14 @@ public final class Views implements AutoCloseable {
     OfJob job;
     MountedView placed;
     synchronized (this) {
-      var _ = place(); // fails before the run is counted
+      var _ = place(); // This may fail, so do it before the run is counted.
       job = beginRun(context.job());
       if (job.with == null) {
         job.with = place(with.files().keySet(), finder);
       }
       placed = job.with;
     }
-    // The newest attempt has the newest permit.
+    // Look files up through the newest task, whose permission to read the store is the most recent.
     placed.view().findBy(finder);
     files.set("MILLRACE_WITH", WITH_FOLDER);
     files.add(placed, WITH_FOLDER, context, () -> endRun(job));

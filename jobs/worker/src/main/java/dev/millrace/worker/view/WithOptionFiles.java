@@ -11,7 +11,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/// The files of `--with` by their paths, which are `BUCKET/KEY`.
+/// The extra stored files that a job mounts with `--with`, keyed by their paths in the sandbox,
+/// which have the form `BUCKET/KEY`.
 public record WithOptionFiles(Map<String, ObjectRef> files) {
   public WithOptionFiles {
     files = Map.copyOf(files);

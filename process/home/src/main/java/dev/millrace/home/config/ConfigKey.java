@@ -5,8 +5,9 @@ import java.util.Arrays;
 import java.util.Locale;
 import java.util.Optional;
 
-/// The keys of `millrace.toml`. The reference page `docs/reference/configuration.md` is made from
-/// this list.
+/// The keys of `millrace.toml`. Each constant gives the key's path, its unit, its default, its
+/// minimum and maximum (both 0 if it isn't numeric), and its description. The reference page
+/// `docs/reference/configuration.md` is generated from this list.
 enum ConfigKey {
   API_HOST(
       "api.host",
@@ -332,7 +333,7 @@ enum ConfigKey {
       return this == COUNT ? "" : " (" + display() + ")";
     }
 
-    /// The expected value of a numeric key, for messages.
+    /// Describes the kind of value that a numeric key expects, for error messages.
     String number() {
       return switch (this) {
         case BYTES -> "a size, such as 64MiB";

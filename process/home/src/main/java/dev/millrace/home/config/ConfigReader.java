@@ -65,13 +65,14 @@ public final class ConfigReader {
     return read(file, Map.of());
   }
 
-  /// Reads the settings in `file`, and applies the overrides in `settings`, such as `9101` for
-  /// `api.port`. The entries of a list are separated by commas.
+  /// Reads the settings in `file`, and applies the overrides in `settings`, which maps a key such
+  /// as `api.port` to a value such as `9101`. The entries of a list are separated by commas.
   public static NodeConfig read(Path file, Map<String, String> settings) {
     return of(file, settings).config();
   }
 
-  /// Reads a monitor's settings from `file`, and applies the overrides in `settings`.
+  /// Reads the settings of a monitor (the supervisor process) from `file`, and applies the
+  /// overrides in `settings`.
   public static MonitorConfig readMonitor(Path file, Map<String, String> settings) {
     return of(file, settings).monitor();
   }

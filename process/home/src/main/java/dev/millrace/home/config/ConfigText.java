@@ -35,6 +35,8 @@ final class ConfigText {
     this.wrong = wrong;
   }
 
+  /// Returns the normalized text of a configuration file.
+  ///
   /// @throws MillraceException for bytes or characters whose meaning is not clear
   String of(byte[] bytes) {
     String text = decode(bytes).replace("\r\n", "\n").replace('\r', '\n');
@@ -54,7 +56,8 @@ final class ConfigText {
     return text.toString();
   }
 
-  /// The first character is a byte-order mark or ASCII, so its bytes show the encoding.
+  /// Detects the encoding from the first bytes. This works because the first character is either a
+  /// byte-order mark or ASCII.
   private static Charset charset(byte[] bytes) {
     String start = HexFormat.of().formatHex(bytes, 0, Math.min(4, bytes.length));
     if (start.matches("....0000")) {

@@ -2,7 +2,8 @@ package dev.millrace.home.config;
 
 import java.util.Optional;
 
-/// The settings of a monitor. [ConfigKey] describes each of them.
+/// The settings of a monitor, which is the supervisor process that restarts one machine's nodes and
+/// can add gateways under load. [ConfigKey] describes each setting.
 ///
 /// @param restartCommand the shell command that restarts a sibling (the monitor of another
 ///   machine), or empty to restart none

@@ -11,19 +11,21 @@ import java.util.Optional;
 
 /// The settings of a node. [ConfigKey] describes each of them.
 ///
-/// @param apiHost the address that `up` binds to
+/// @param apiHost the address that `millrace up` binds to
 /// @param apiPort the API's port, or 0 for any free port
-/// @param disks folders for volumes, in addition to the home's own
-/// @param headRoomBytes the space to keep free on every disk, or 0 for the default share
-/// @param volumeBytes the size at which a volume is sealed
+/// @param disks folders for stored data, in addition to the one in the node's data directory
+/// @param headRoomBytes the space to keep free on every disk, or 0 for the default fraction of the
+///   disk
+/// @param volumeBytes the size at which a volume (a group of chunks) is sealed, which closes it to
+///   writes
 /// @param slots the number of concurrent tasks, or 0 to choose a number that suits the machine
 /// @param capacity the memory and cores that commands may reserve, where 0 means the default for
 ///   the machine
-/// @param scratchFolder the folder for temporary files, or empty to use the home
+/// @param scratchFolder the folder for temporary files, or empty to use the data directory
 /// @param sandboxFolders folders that commands can read
-/// @param environmentCacheBytes the maximum size of unused copies of environments
+/// @param environmentCacheBytes the maximum size of unused local copies of software environments
 /// @param scrubEvery the period in which every chunk is verified once
-/// @param scrubBytesPerSecond the rate of scrubbing
+/// @param scrubBytesPerSecond the rate of that verification
 /// @param keepResults how long objects in `.results` and `.inputs` are kept
 /// @param backupEvery the interval at which new catalog log entries are copied into volumes
 /// @param storeSettings the values of the [StoreSettings] that are set, by key

@@ -23,14 +23,14 @@ import java.util.function.Function;
 import java.util.logging.LogManager;
 import org.slf4j.LoggerFactory;
 
-/// Configures Logback in code, so that no XML is parsed at the start. Nothing is written until a
-/// home is open. Then lines go to its `logs/millrace.log`, and four older files are kept. `up` also
-/// shows errors on standard error.
+/// Configures Logback in code, so that no XML is parsed at startup. Nothing is written until a home
+/// (a node's data directory) is open. Then lines go to its `logs/millrace.log`, and four older
+/// files are kept. `millrace up` also shows errors on standard error.
 ///
-/// Ratis logs hundreds of lines about every start and election, so only its errors are kept. HTTP
-/// requests are logged only when the variable `MILLRACE_ACCESS_LOG` is set.
+/// Ratis, the Raft library, logs hundreds of lines about every start and election, so only its
+/// errors are kept. HTTP requests are logged only when the variable `MILLRACE_ACCESS_LOG` is set.
 public final class LogSetup extends ContextAwareBase implements Configurator {
-  /// The variable with which a node writes its log to standard error, too.
+  /// The environment variable that makes a node also write its log to standard error.
   public static final String TO_STANDARD_ERROR = "MILLRACE_LOG_STDERR";
 
   private static final String PATTERN =

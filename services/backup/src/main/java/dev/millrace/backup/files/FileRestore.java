@@ -50,9 +50,10 @@ import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// Restores files from a snapshot into the running store. It compares each file with the store's
-/// current one, so it can be repeated after an interruption. It deletes nothing, and never restores
-/// erased files. Each instance is used once, by one thread.
+/// Restores files from a backup snapshot into the running store. It compares each file with the
+/// store's current one, so it can be repeated after an interruption. It deletes nothing, and never
+/// restores files that were erased (permanently removed with `millrace erase`). Each instance is
+/// used once, by one thread.
 public final class FileRestore {
   /// The number of files whose commits may be in progress while the next file is read.
   private static final int MAX_COMMITS = 16;
@@ -222,6 +223,8 @@ public final class FileRestore {
     return erasedSince.covers(version, writer.savedKeys());
   }
 
+  /// Decides whether and where to restore one file, according to the user's choices.
+  ///
   /// @param earlier the earlier versions to restore, oldest first
   private void restore(StoredVersion saved, List<StoredVersion> earlier) {
     KeyScope place = selection.placeOf(saved.key());
@@ -259,8 +262,8 @@ public final class FileRestore {
     return live.find(ObjectRef.current(place.bucket(), new ObjectKey(place.path())));
   }
 
-  /// Returns a name next to `place` that no other file has or had. A second run finds the copy made
-  /// by the first.
+  /// Returns a name next to `place`, such as `a (from backup).txt`, that no other file has or had.
+  /// If the restore is repeated, this returns the name of the copy that it created before.
   private KeyScope unusedSiblingName(KeyScope place, StoredVersion saved) {
     String path = KeyPaths.withSuffix(place.path(), " (from backup)");
     return IntStream.iterate(1, number -> number + 1)
@@ -278,6 +281,8 @@ public final class FileRestore {
     }
   }
 
+  /// Restores one file to `place`, unless an intact, identical file is already there.
+  ///
   /// @param present the file currently at `place`
   /// @param movedTo the current name of the saved file, if it has been moved
   private void restore(

@@ -19,7 +19,7 @@ public record FileSelection(KeyScope from, List<KeyScope> scopes, KeyScope to) {
   /// Limits the request's size, because a task's record holds the request and later the report too.
   private static final int MAX_REQUEST_BYTES = RecordChange.VALUE_BYTES / 2;
 
-  /// Checks a request.
+  /// Validates a restore request, and returns its selection.
   ///
   /// @throws MillraceException INVALID_ARGUMENT, INVALID_BUCKET_NAME, INVALID_KEY, TOO_LARGE
   public static FileSelection of(GetFiles request) {
@@ -64,8 +64,8 @@ public record FileSelection(KeyScope from, List<KeyScope> scopes, KeyScope to) {
     return new KeyScope(new BucketName(parts[0]), parts.length == 2 ? parts[1] : "");
   }
 
-  /// Returns the destination in the store for a key in the snapshot. The marker of a folder that is
-  /// restored to the root of a bucket maps to the whole bucket.
+  /// Returns the destination in the store for a key in the snapshot. If a folder is restored to the
+  /// root of a bucket, its own folder marker maps to an empty path.
   KeyScope placeOf(ObjectKey key) {
     return KeyScope.of(from.bucket(), key).moved(from, to);
   }

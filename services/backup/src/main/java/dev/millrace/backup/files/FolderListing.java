@@ -41,10 +41,11 @@ public final class FolderListing {
     this.previous = after;
   }
 
-  /// Lists a folder, omitting the files that erasure marks cover. Unlike [FileRestore], it doesn't
-  /// trace their copies and results, because that needs the snapshot's whole catalog.
+  /// Lists a folder, omitting the files that were erased (permanently removed) after the snapshot
+  /// was taken. Unlike [FileRestore], it doesn't also trace their copies and derived results,
+  /// because that needs the snapshot's whole catalog.
   ///
-  /// @param ofStore the running store's erasures, which the target may not know about yet
+  /// @param ofStore the running store's erasures, which the backup target may not know about yet
   public static SnapshotFolder read(
       SnapshotFiles files, OfSnapshotFolder request, ErasedList ofStore) {
     ErasedList marks = files.erasures().plus(ofStore);

@@ -20,8 +20,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/// Restores the expired records of the jobs that produced restored results, and of the jobs that
-/// those depend on. Only these records identify a result's inputs. Each instance is used once, by
+/// When job results are restored from a backup, restores the expired records of the jobs that
+/// produced them, and of the jobs that those depend on. Only these records identify a result's
+/// inputs, which is needed to erase the result along with an input. Each instance is used once, by
 /// one thread.
 final class JobRestore {
   private final Catalog catalog;
@@ -37,9 +38,9 @@ final class JobRestore {
     version.stored().producer().ifPresent(wanted::add);
   }
 
-  /// Restores the job records. Call it after the versions are committed, because they keep the
-  /// records from expiring again. It reads the snapshot's general rows once per step in the longest
-  /// chain of jobs.
+  /// Restores the job records. Call it after the file versions are committed, because those keep
+  /// the records from expiring again. It scans the snapshot's job records once for each link in the
+  /// longest chain of dependent jobs.
   void run(Consumer<String> notes) {
     Set<JobId> seen = new HashSet<>();
     long lost = 0;

@@ -16,7 +16,7 @@ final class RestoreTally {
   /// catalog record.
   private static final int MAX_CHARS = 16_000;
 
-  /// The figures of the report.
+  /// The counters in the report.
   enum Figure {
     FILES("files"),
     VERSIONS("versions"),
@@ -79,8 +79,10 @@ final class RestoreTally {
     failures.add(line);
   }
 
-  /// @param storable whether the report may include a plan. If not, the plan's warnings are added
-  ///   to the notes
+  /// Builds the report.
+  ///
+  /// @param storable whether the cluster's data format allows a report to include the plan of
+  ///   changes. If not, the plan's warnings are added to the notes
   synchronized BackupReport report(String snapshot, ChangePlan plan, boolean storable) {
     if (!storable) {
       plan.warnings().forEach(item -> note(item.text()));

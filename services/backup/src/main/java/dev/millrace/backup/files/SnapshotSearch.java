@@ -19,7 +19,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 
-/// One page of a search by name in a snapshot. Not thread-safe.
+/// Searches a backup snapshot for files and folders by name, and returns one page of matches. A
+/// page also ends after a fixed number of keys has been examined. Not thread-safe.
 final class SnapshotSearch {
   private static final int PAGE_MATCHES = 200;
   private static final int PAGE_KEYS = 250_000;

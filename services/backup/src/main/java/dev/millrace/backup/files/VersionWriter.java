@@ -21,13 +21,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.IntConsumer;
 
-/// Writes versions from a snapshot into the running store.
+/// Writes file versions from a backup snapshot into the running store.
 ///
 /// A version keeps its data key and ETag, and is recorded as a copy. An erasure therefore treats it
 /// and the original as one file, and a repeated restore recognises it. Its object lock and ACL are
 /// omitted, because they may have been removed since the backup.
 ///
-/// @param format11 whether feature format 11 is active
+/// @param savedKeys the master keys that were saved in the snapshot
+/// @param format11 whether the cluster's stored data format is at least 11, that of release 0.5
 record VersionWriter(
     FileRestore.Store store, SnapshotFiles files, MasterKeys savedKeys, boolean format11) {
 

@@ -14,7 +14,8 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.zip.CRC32C;
 
-/// The recovery key of a target: 256 random bits, from which each file's key is derived.
+/// The recovery key of a backup target: 256 random bits, from which the encryption key of each file
+/// in the backup is derived.
 ///
 /// Its text form is the key plus 24 bits of its CRC32C, in Crockford's Base32. It can therefore be
 /// copied by hand, and a typo can be distinguished from the key of another target.

@@ -15,11 +15,14 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/// Maps each blob in a repository to its locations in packs. The index is rebuilt from the target
-/// for each task, which detects missing packs and finds the packs of an interrupted run. A blob has
-/// several locations (*places*) after an interrupted prune, or if it was copied again. The heap
-/// holds only three bits per place. Several threads may read and verify concurrently, but
-/// everything else must be done by one thread.
+/// Maps each blob (an encrypted chunk or catalog row) in a backup to its locations in pack files.
+/// The index is rebuilt from the backup target for each task, which detects missing packs and finds
+/// the packs of an interrupted run.
+///
+/// Each stored copy of a blob is called a *place*. A blob has several after an interrupted prune,
+/// or if it was copied again. The places are kept in a scratch file, and the heap holds only three
+/// bits for each. Several threads may read and verify concurrently, but everything else must be
+/// done by one thread.
 public final class BlobIndex implements AutoCloseable {
 
   // The fields of a place.
@@ -27,7 +30,7 @@ public final class BlobIndex implements AutoCloseable {
   private static final int OFFSET = 1;
   private static final int ENCRYPTED_BYTES = 2;
 
-  /// Some blobs of one pack, in their order.
+  /// A subset of the blobs of one pack, ordered by offset.
   public record Selection(Id128 pack, int fileBytes, List<Pack.Blob> blobs) {
     public long encryptedBytes() {
       return blobs.stream().mapToLong(Pack.Blob::encryptedBytes).sum();

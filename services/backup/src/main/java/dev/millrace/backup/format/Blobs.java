@@ -16,7 +16,8 @@ import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Rows of the catalog and chunks as blobs. Numbers are big-endian.
+/// Encodes catalog rows and chunks as blobs, the units in which a backup stores data. Numbers are
+/// big-endian, and their sizes are given in bytes.
 ///
 /// ```
 /// row    | length of the table's name 1 | name | length of the key 4 | key | value |

@@ -6,9 +6,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/// A file in the target that records the damage that the last task found. The next task reads the
-/// listed files again, so the note alone never decides that a file is damaged.
+/// A file in a backup target that records the damage that the last backup task found. The next task
+/// reads the listed files again, so the note alone never decides that a file is damaged.
 ///
+/// @param files the names of the damaged files in the target
 /// @param snapshots the number of missing parts in each damaged snapshot
 public record DamageNote(List<String> files, Map<String, Long> snapshots) {
 
@@ -16,8 +17,8 @@ public record DamageNote(List<String> files, Map<String, Long> snapshots) {
 
   static final String FILE = "millrace-damage";
 
-  /// Reads the note. Returns an empty note if there is none, and an empty `Optional` if it exists
-  /// but can't be read.
+  /// Reads the note. Returns `EMPTY` if there is none, and an empty `Optional` if it exists but
+  /// can't be read.
   public static Optional<DamageNote> find(Repository repository) {
     Optional<DamageNote> note =
         repository.read(FILE).map(json -> RecordJson.read(json, DamageNote.class));
@@ -26,8 +27,8 @@ public record DamageNote(List<String> files, Map<String, Long> snapshots) {
     return note.isPresent() || unreadable || repository.has(FILE) ? note : Optional.of(EMPTY);
   }
 
-  /// Returns whether the note lists all the damage found so far. A reader may not have permission
-  /// to write it.
+  /// Returns whether the note lists all the damage found so far. It may not, because a process that
+  /// only reads the backup may lack permission to update it.
   public static boolean hasAll(Repository repository) {
     return find(repository)
         .filter(note -> Set.copyOf(note.files).containsAll(repository.damage().keySet()))

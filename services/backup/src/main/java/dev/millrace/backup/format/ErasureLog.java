@@ -11,8 +11,11 @@ import java.time.Instant;
 import java.util.Base64;
 import java.util.Optional;
 
-/// The list of erasures that is stored in a repository. An erasure applies to every snapshot,
-/// except those created later by a store that didn't know about it.
+/// The list of *erasures* (files permanently removed with `millrace erase`) that is stored at a
+/// backup target, so that restoring an older snapshot doesn't bring those files back.
+///
+/// An erasure applies to every snapshot, except those created later by a store that didn't know
+/// about it. For such a snapshot, the erasure is called *foreign*.
 public final class ErasureLog {
 
   public static final String FILE = "millrace-erased";

@@ -32,7 +32,7 @@ final class IdTable implements AutoCloseable {
   private static final long FIELDS_AT = 20;
   private static final long MAX_UNMAPPED_BYTES = 32 << 20;
 
-  /// The golden ratio, as in Fibonacci hashing.
+  /// The multiplier for Fibonacci hashing, which is derived from the golden ratio.
   private static final long SPREAD = 0x9E3779B97F4A7C15L;
 
   private final Path scratch;
@@ -85,7 +85,7 @@ final class IdTable implements AutoCloseable {
     return probe(after(slot), half(slots, slot, 0), half(slots, slot, 1));
   }
 
-  /// Adds a slot for an id, with fields that are 0, and returns it.
+  /// Adds a slot for an id, with all fields set to 0, and returns the slot's number.
   int add(Id128 id) {
     if (size >= capacity / 4 * 3) {
       grow();

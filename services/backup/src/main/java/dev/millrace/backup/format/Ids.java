@@ -6,7 +6,8 @@ import dev.millrace.model.ChunkId;
 import java.nio.ByteBuffer;
 import java.security.SecureRandom;
 
-/// The ids of blobs and files.
+/// Creates the 128-bit ids used in a backup. They identify its files and its *blobs*, which are the
+/// stored units of data: chunks of file contents, catalog rows, and *pages* (lists of blob ids).
 public final class Ids {
 
   static final int BYTES = 16;

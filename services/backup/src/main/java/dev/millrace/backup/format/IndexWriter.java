@@ -3,15 +3,17 @@ package dev.millrace.backup.format;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.io.ByteArrayOutputStream;
 
-/// Writes index files. Each contains the tables of contents of several packs, so that a reader
-/// doesn't have to open every pack. Thread-safe.
+/// Writes a backup's index files. Each contains the tables of contents of several [Pack]s (the
+/// files that hold the backed-up data), so that a reader doesn't have to open every pack.
+/// Thread-safe.
 public final class IndexWriter {
 
   static final String FOLDER = "index";
 
   private static final int FILE_BYTES = 1 << 20;
 
-  /// After an interruption, at most this many packs must be read to learn what they hold.
+  /// The maximum number of packs per index file. After an interruption, at most this many packs are
+  /// unindexed and must be read to learn what they hold.
   private static final int MAX_PACKS = 128;
 
   private final Repository repository;
@@ -26,7 +28,7 @@ public final class IndexWriter {
     this.repository = repository;
   }
 
-  /// Adds a pack that is durable.
+  /// Adds a pack to the index. The pack must already be stored durably.
   public synchronized void add(Pack pack) {
     tables.writeBytes(pack.encode());
     if (++packs == MAX_PACKS || tables.size() >= FILE_BYTES) {

@@ -8,8 +8,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/// The table of contents of a pack, which is a file of many blobs. It is at the end of the pack,
-/// and again in an index file.
+/// The table of contents of a *pack*, which is a backup file that holds many encrypted *blobs*
+/// (chunks of file contents, or catalog data). The table is stored at the end of the pack, and
+/// again in an index file.
 ///
 /// ```
 /// | pack id 16 | number of blobs 4 | for each blob: id 16, encrypted length 4 |

@@ -9,14 +9,15 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 
-/// A reusable buffer that holds one copy of a pack, or a range of it. Not thread-safe.
+/// A reusable buffer for reading and decrypting one copy of a [Pack] (a backup file of many
+/// encrypted blobs), or a range of it. Not thread-safe.
 final class PackFile {
 
   /// The unit in which a disk loses data.
   private static final int SECTOR_BYTES = 4 << 10;
 
-  /// Limits the failed reads, each of which may wait for a timeout. Locating one bad sector takes
-  /// about a dozen.
+  /// The maximum number of failed reads per file, because each may wait for a timeout. Locating one
+  /// bad sector takes about a dozen.
   private static final int MAX_FAILED_READS = 48;
 
   private final Repository repository;
@@ -35,7 +36,7 @@ final class PackFile {
     repository.keys().forEach(key -> ciphers.add(key.packCipher(pack)));
   }
 
-  /// Reads a range. Returns false unless all of it has arrived.
+  /// Reads a range of a file into the buffer. Returns false unless the whole range was read.
   boolean fetch(String file, int offset, int length) {
     encrypted = atLeast(encrypted, length);
     start = offset;

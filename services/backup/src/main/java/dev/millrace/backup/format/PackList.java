@@ -13,14 +13,14 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 
-/// The packs and index files of a repository, according to its listings. Several threads may read
-/// it.
+/// The [Pack]s (data files) and index files that exist at a backup target, according to its
+/// directory listings. A pack may have a second copy. Several threads may read this list.
 public final class PackList implements AutoCloseable {
 
   private static final Pattern INDEX_FILE = Pattern.compile(IndexWriter.FOLDER + "/[0-9a-f]{32}");
 
-  // The fields of a pack: the size of each copy plus one, so that 0 means that the copy doesn't
-  // exist.
+  // The fields stored for each pack in the table. The first two hold the size of each copy plus
+  // one, so that 0 means that the copy doesn't exist.
   private static final int FIRST = 0;
   private static final int SECOND = 1;
 
@@ -86,6 +86,9 @@ public final class PackList implements AutoCloseable {
     visit(action, action);
   }
 
+  /// Passes each pack's table of contents to one of two consumers.
+  ///
+  /// @param indexed receives the packs that are listed in an index file
   /// @param unindexed receives the packs that aren't in any index file
   void visit(Consumer<Pack> indexed, Consumer<Pack> unindexed) {
     var seen = (BitSet) deleted.clone();

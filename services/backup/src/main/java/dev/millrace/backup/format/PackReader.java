@@ -10,11 +10,11 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 
-/// Reads packs. Where a blob is damaged, it tries the parity and the second copy of the pack. Not
-/// thread-safe.
+/// Reads and decrypts blobs from a backup's [Pack] files. If a blob is damaged, it tries the pack's
+/// parity, and then its second copy. Not thread-safe.
 public final class PackReader {
 
-  /// Blobs that are closer together are fetched by one read.
+  /// Blobs that are at most this far apart are fetched in a single read.
   private static final int GAP_BYTES = 256 << 10;
 
   /// Receives a blob. The array is reused for the next blob.
@@ -59,6 +59,9 @@ public final class PackReader {
     return readWhole(name, pack.fileBytes(), pack.blobs(), twice, (_, _, _) -> {});
   }
 
+  /// Reads blobs from the whole pack file, using parity and the second copy to recover from damage.
+  /// Returns the blobs that still couldn't be read.
+  ///
   /// @param both whether to read the second copy even if the first is complete
   private List<Pack.Blob> readWhole(
       String name, int fileBytes, List<Pack.Blob> blobs, boolean both, Sink sink) {

@@ -8,7 +8,8 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/// Gathers blobs into packs, and writes each pack when it is full. Not thread-safe.
+/// Collects a backup's blobs (chunks of file contents, or catalog data) into [Pack] files, and
+/// writes each pack when it is full. Not thread-safe.
 ///
 /// ```
 /// | encrypted blobs | encrypted table of contents | offset of that table 4 | parity |

@@ -14,7 +14,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/// Reads the pages of a snapshot, and the rows that they list. Not thread-safe.
+/// Reads the catalog rows of a backup [Snapshot]. A snapshot refers to its rows through *pages*,
+/// each of which is a stored list of row ids. *General* rows are all those that don't describe file
+/// versions. Not thread-safe.
 public final class PageReader {
 
   /// The rows of a page, in order.

@@ -7,9 +7,9 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.function.Function;
 
-/// Splits a list of ids into pages, which are themselves blobs. Page boundaries depend only on the
-/// id at the boundary, so a change in one part of a list leaves the other pages unchanged. Not
-/// thread-safe.
+/// Splits a backup snapshot's list of blob ids into *pages*, which are themselves stored as blobs.
+/// Page boundaries depend only on the id at the boundary, so a change in one part of a list leaves
+/// the other pages unchanged, and later snapshots can share them. Not thread-safe.
 public final class PageWriter {
 
   private static final int USUAL_IDS = 1024;

@@ -5,8 +5,9 @@ import java.util.Arrays;
 import java.util.stream.IntStream;
 import java.util.zip.CRC32C;
 
-/// The error correction at the end of every file. Snapshots share their data, so one flipped bit
-/// would otherwise harm all of them, and the store may no longer have what is needed to repair it.
+/// The error-correcting code at the end of every backup file. Snapshots share their data, so one
+/// flipped bit would otherwise damage all of them, and the store may no longer have what is needed
+/// to repair it.
 ///
 /// ```
 /// | payload | zeros | payload length 4 | XOR of the blocks | CRC32C of each block: 64 × 4 |

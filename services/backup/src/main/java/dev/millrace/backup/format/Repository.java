@@ -20,9 +20,13 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 
-/// A backup target together with its recovery key. It reads and writes the *documents*, which are
-/// all files other than packs, and remembers any damage that readers find. Every document except
-/// the index files has a second copy. Thread-safe. See decision 87.
+/// A backup target (a folder or bucket) together with its recovery key. Thread-safe. See decision
+/// 87.
+///
+/// The backed-up data is stored in [Pack] files. This class reads and writes all other files, which
+/// are called *documents*: snapshots, index files, and the [TargetMarker] that names the target's
+/// owner. Every document except the index files has a second copy. It also remembers any damage
+/// that readers find.
 public final class Repository {
 
   /// The maximum size of a backup file. A larger file counts as damaged and isn't read.

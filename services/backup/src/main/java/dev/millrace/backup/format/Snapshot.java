@@ -8,17 +8,20 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// A backup of a store at one point in time, as stored in its JSON file. The three lists contain
-/// page ids, and each page contains blob ids.
+/// A backup of a store at one point in time, as stored in its JSON file. The data itself is stored
+/// as *blobs*, which snapshots share. The three lists contain the ids of *pages*, and each page is
+/// a list of blob ids.
 ///
 /// @param id an eight-digit number, a hyphen and a random part. The numbers determine the order,
 ///   regardless of clocks
-/// @param featureFormat the feature format of the rows
+/// @param featureFormat the store's format version, in which the catalog rows are encoded
 /// @param masterKeys the text of the store's key file
-/// @param general the pages of the catalog rows that aren't versions
+/// @param general the pages of the catalog rows that aren't file versions
+/// @param versions the pages of the catalog rows of file versions
+/// @param chunks the pages of the chunks that hold file contents
 /// @param settings the settings that govern stored data, by their keys in `millrace.toml`
-/// @param foreignErasures the erasures that the target knew about when the snapshot was created,
-///   but the store didn't. They don't apply to this snapshot
+/// @param foreignErasures the erasures (permanent removals of files) that the target knew about
+///   when the snapshot was created, but the store didn't. They don't apply to this snapshot
 public record Snapshot(
     String id,
     long createdMillis,
@@ -31,7 +34,7 @@ public record Snapshot(
     Map<String, String> settings,
     Optional<String> foreignErasures) {
 
-  /// The figures of [SnapshotSummary].
+  /// The totals that are shown in a [SnapshotSummary].
   public record Totals(long versions, long sizeBytes, long addedBytes, long missingChunks) {}
 
   public MasterKeys keys() {

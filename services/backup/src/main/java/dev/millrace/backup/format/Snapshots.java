@@ -18,7 +18,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// The files of the snapshots in a repository. Thread-safe.
+/// Lists, reads and writes the [Snapshot] files at a backup target. Thread-safe.
 public final class Snapshots {
 
   private static final String FOLDER = "snapshots";
@@ -53,9 +53,9 @@ public final class Snapshots {
     return List.copyOf(ids);
   }
 
-  /// An id that sorts after all others.
+  /// Returns an id for a new snapshot, which sorts after all existing ones.
   ///
-  /// @param known further ids, which the target may have lost
+  /// @param known additional ids that the store knows of, which the target may have lost
   public String nextId(List<String> known) {
     int last =
         Stream.concat(ids().stream(), known.stream())
@@ -110,7 +110,7 @@ public final class Snapshots {
             ErrorCode.NO_SUCH_RECORD, "it has no snapshot: create one with 'millrace backup run'");
   }
 
-  /// The snapshots, with the losses that the last task has found.
+  /// Lists the snapshots, including any missing data that the last backup task found.
   public SnapshotList list() {
     List<SnapshotSummary> snapshots = new ArrayList<>();
     List<String> failures = new ArrayList<>();

@@ -3,9 +3,10 @@ package dev.millrace.backup.format;
 import java.util.List;
 import java.util.Optional;
 
-/// The document that identifies a location as a backup target, and names its owner.
+/// The small file that identifies a location as a backup target, and names the store that owns it.
+/// Only the owner may write backups there.
 ///
-/// @param owner changes when a store takes over the target
+/// @param owner the owner's id, which changes when a store takes over the target
 /// @param disk the disk's name, if several disks are rotated at one path; empty for the first disk
 /// @param earlierKeys the replaced recovery keys with which some files may still be encrypted
 public record TargetMarker(String owner, Optional<String> disk, List<String> earlierKeys) {

@@ -11,7 +11,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/// Everything needed to open a target: its address, credentials and keys. See decision 145.
+/// Everything needed to open a backup target: its address, credentials and recovery keys. See
+/// decision 145.
 ///
 /// @param variables the AWS tools' environment variables, for an S3 target
 /// @param earlierKeys the text forms of the keys that `key` has replaced

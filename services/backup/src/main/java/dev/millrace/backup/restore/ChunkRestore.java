@@ -29,10 +29,12 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /// Copies the chunks that a restored catalog refers to from a backup into the store's volumes.
-/// Chunks keep their ids, which are bound into their encryption. Copying a chunk twice is harmless.
+/// Chunks keep their ids, because their encryption is tied to them. Copying a chunk twice is
+/// harmless.
 public final class ChunkRestore {
 
-  /// The number of chunks that are grouped by pack at a time.
+  /// The number of chunks that are looked up at a time, and grouped by the backup file that holds
+  /// them.
   private static final int WINDOW_CHUNKS = 16_384;
 
   private final BlobIndex index;

@@ -22,9 +22,10 @@ import java.security.SecureRandom;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
-/// Determines which versions in a snapshot have been erased since it was taken. An erasure also
-/// covers results that had already expired, and only the snapshot's own catalog can trace those.
-/// The erasures are therefore replayed in a temporary catalog, as a restore would do.
+/// Determines which file versions in a backup snapshot have been erased (permanently removed) since
+/// it was taken. An erasure also covers results derived from the erased file that had already
+/// expired, and only the snapshot's own catalog can trace those. The erasures are therefore
+/// replayed in a temporary catalog, as a restore would do.
 final class LaterErasures {
 
   private LaterErasures() {}

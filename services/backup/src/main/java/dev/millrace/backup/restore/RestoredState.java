@@ -76,7 +76,8 @@ final class RestoredState {
   private void disownTargets(BackupRecords.Restored restored, MasterKeys keys) {
     TargetSecrets source = TargetSecrets.of(restored.source(), keys);
     for (BackupRecords.StoredTarget target : new BackupRecords(catalog).targets()) {
-      // A snapshot can't contain the record of its own success.
+      // Record this backup as successful, because a snapshot is taken before its own success is
+      // recorded.
       var known =
           target.address().equals(restored.source().target())
                   || source.isSameAs(target.sealed(), keys)

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.LongConsumer;
 
-/// Reads the rows of a snapshot into a new catalog.
+/// Loads the catalog rows of a backup snapshot into a new catalog.
 final class SnapshotCatalog {
 
   private SnapshotCatalog() {}

@@ -161,8 +161,8 @@ public final class SnapshotFiles implements AutoCloseable {
                 + " is missing some catalog records: try another snapshot or target");
   }
 
-  /// Returns the buckets whose rows can be read. They occupy consecutive pages, which are searched
-  /// from the end, as in [#bucket].
+  /// Returns the buckets whose rows can be read. Their rows are stored consecutively, and are
+  /// searched from the end, as in [#bucket].
   ///
   /// @param failures receives a message if some buckets may be missing
   public List<Bucket> buckets(Consumer<String> failures) {
@@ -219,7 +219,8 @@ public final class SnapshotFiles implements AutoCloseable {
                                 + unnamed.stream().map(Bucket::name).toList())));
   }
 
-  /// The buckets that have versions, and whose own rows are lost.
+  /// Returns stand-ins for the buckets that have file versions in the snapshot, but whose own rows
+  /// are lost.
   private List<Bucket> unnamedBuckets() {
     Set<Long> named = pages.buckets(snapshot).keySet();
     return snapshot.versions().stream()

@@ -36,8 +36,8 @@ import java.util.Optional;
 import java.util.function.BinaryOperator;
 import java.util.function.Function;
 
-/// Creates a new, paused store from a snapshot. The store gets a new identity, and nothing in it
-/// refers to the old machines. See decision 89.
+/// Creates a new store from a backup snapshot. The store starts paused, has a new identity, and
+/// nothing in it refers to the old machines. See decision 89.
 public final class StoreRestore {
 
   private static final StoragePolicy ONE_COPY = new StoragePolicy.Replicated(1);
@@ -45,7 +45,8 @@ public final class StoreRestore {
   /// Where to create the store.
   ///
   /// @param catalog the catalog's configuration. Its folder must be empty
-  /// @param disks empty for a cluster, whose files are copied after its machines have joined
+  /// @param disks this machine's disks, which receive the files' data. Empty for a cluster, whose
+  ///   data is copied later, after its machines have joined
   /// @param settings applies the saved settings, and returns notices for the operator
   public record Destination(
       CatalogConfig catalog,
@@ -137,9 +138,9 @@ public final class StoreRestore {
     return new BackupReport(Optional.of(snapshot.id()), snapshot.figures(), notes, failures);
   }
 
-  /// Returns the settings to restore. The catalog records the retention time for results that the
-  /// leader applied, even in a 0.3.0 snapshot. If that differs from the saved setting, the longer
-  /// time wins.
+  /// Returns the settings to restore. How long job results are kept is recorded twice: in the saved
+  /// settings, and in the catalog, which has it even in a snapshot from release 0.3.0. If they
+  /// differ, the longer time wins.
   private Map<String, String> settings(Catalog catalog) {
     Map<String, String> settings = new HashMap<>(snapshot.settings());
     ExpiryForecast.period(catalog)

@@ -13,8 +13,9 @@ import java.util.Optional;
 import java.util.function.LongFunction;
 import java.util.function.Predicate;
 
-/// Describes where version rows are missing from a snapshot. A version's name is stored in its row,
-/// so a gap can be described only by its neighbours. Not thread-safe.
+/// Tracks where a damaged backup snapshot has lost catalog rows that describe file versions, so
+/// that the user can be told which files are affected. A version's name is stored in its row, so a
+/// gap can be described only by the rows before and after it. Not thread-safe.
 final class VersionGaps {
 
   /// A run of lost rows, between two that were read.
@@ -51,7 +52,7 @@ final class VersionGaps {
 
   private void end(Optional<CatalogRow> next) {
     if (open) {
-      // Past the limit, the last gap grows.
+      // Once the limit is reached, extend the last gap instead of adding another.
       Optional<CatalogRow> before = gaps.size() == MAX_GAPS ? gaps.removeLast().before : last;
       gaps.add(new Gap(before, next));
     }
@@ -67,7 +68,7 @@ final class VersionGaps {
   /// Fails with `CORRUPT_DATA` if a version with this prefix may be missing from the examined
   /// pages.
   ///
-  /// @param unread a file that the target failed to read
+  /// @param unread a backup file that couldn't be read, if any, to mention in the message
   void requireNone(Bucket bucket, String prefix, Optional<String> unread) {
     Optional<String> where =
         describe(gap -> gap.mayConcern(bucket, prefix), row -> row.bucketId() == bucket.id());

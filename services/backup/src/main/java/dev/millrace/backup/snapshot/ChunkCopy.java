@@ -24,8 +24,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Copies chunks from the store into packs. A chunk that the store has lost is counted, and doesn't
-/// prevent the others from being saved.
+/// Copies chunks from the store into the pack files of a backup. A chunk that the store has lost is
+/// counted, and doesn't prevent the others from being saved.
 final class ChunkCopy {
 
   private static final Logger LOG = LoggerFactory.getLogger(ChunkCopy.class);
@@ -132,8 +132,8 @@ final class ChunkCopy {
       return true;
     }
     if (failure.code() == ErrorCode.CORRUPT_DATA || failure.code() == ErrorCode.CHUNK_GONE) {
-      // Nodes also refuse reads briefly while the leader or the key changes. Real losses rarely
-      // come alone, so only the first one is retried.
+      // Nodes also refuse reads briefly while the leader or the key changes, so retry. Real losses
+      // rarely come alone, so once one chunk has been found lost, others aren't retried.
       return attempt == ATTEMPTS || missing.get() > 0;
     }
     if (attempt == ATTEMPTS) {

@@ -23,7 +23,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/// Lists the users' files for which a target is missing a chunk.
+/// Lists the users' files that can't be restored from a backup target because it is missing one of
+/// their chunks.
 final class DamagedFiles {
 
   private DamagedFiles() {}

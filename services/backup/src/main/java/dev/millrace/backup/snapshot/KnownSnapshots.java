@@ -2,8 +2,8 @@ package dev.millrace.backup.snapshot;
 
 import java.util.List;
 
-/// The store's own record of the snapshots in a target. The target alone can't show that snapshots
-/// have disappeared, or that it was replaced by an older copy.
+/// The store's own record of the snapshots in a backup target. It is needed because the target
+/// alone can't show that snapshots have disappeared, or that it was replaced by an older copy.
 public interface KnownSnapshots {
 
   /// An implementation that knows no snapshots, for tasks that run without a store.

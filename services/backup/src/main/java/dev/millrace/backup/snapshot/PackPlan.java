@@ -6,7 +6,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/// Decides which packs a prune deletes or repacks. Pure.
+/// Decides which of a backup's pack files a prune deletes or rewrites. A pack holds many blobs
+/// (chunks and catalog rows), and a blob is *needed* if a remaining snapshot refers to it. Pure.
 ///
 /// @param delete the packs that contain no needed blob
 /// @param repack the packs to delete once their needed blobs are durable in new packs
@@ -23,11 +24,11 @@ record PackPlan(Set<Id128> delete, Set<Id128> repack, long freedBytes) {
 
   /// How the remaining snapshots use a pack.
   ///
-  /// @param copies 1 or 2
+  /// @param copies how many times the pack is stored: 1 or 2
   /// @param unneededBytes the size of the blobs that no remaining snapshot needs from this pack
   /// @param damaged whether some of its blobs can't be read
-  /// @param pinned whether it has a needed blob that couldn't be read, either here or from the pack
-  ///   that would keep it
+  /// @param pinned whether it has a needed blob that couldn't be read, either here or from the
+  ///   other pack that would keep that blob
   record Use(
       Id128 pack,
       int copies,

@@ -8,7 +8,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/// Builds the messages that describe a target's problems, each with its remedy.
+/// Builds the messages that describe problems with a backup target, such as missing or damaged
+/// snapshots, each with its remedy.
 public final class ProblemMessages {
 
   /// The maximum number of files or snapshots listed in a report.
@@ -30,7 +31,7 @@ public final class ProblemMessages {
                     .formatted(gone.size(), gone.getLast())));
   }
 
-  /// Returns a file that the target failed to read and that may contain a snapshot's missing parts.
+  /// Returns a backup file that couldn't be read and that may contain a snapshot's missing parts.
   static Optional<String> unread(Repository repository, SnapshotState snapshot) {
     if (snapshot.summary().isEmpty()) {
       return Optional.of(Snapshots.file(snapshot.id()))

@@ -19,11 +19,13 @@ import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
-/// Deletes snapshots, and then the blobs that no remaining snapshot needs. It makes a plan first,
-/// and refuses to continue if the information for that plan is incomplete.
+/// Deletes old snapshots from a backup target, and then the blobs (chunks and catalog rows) that no
+/// remaining snapshot needs. It makes a plan first, and refuses to continue if the information for
+/// that plan is incomplete.
 public final class Pruning {
 
-  /// The number of snapshots that are marked as unsettled and then deleted at a time.
+  /// The number of snapshots that are deleted at a time. Each batch is first recorded as being
+  /// deleted ("unsettled").
   private static final int BATCH = 100;
 
   /// Decides what a prune keeps.
@@ -71,8 +73,8 @@ public final class Pruning {
 
   /// Prunes, or with `dryRun` only plans.
   ///
-  /// @throws MillraceException CORRUPT_DATA when it is not known what the snapshots that stay need.
-  ///   Nothing is deleted then
+  /// @throws MillraceException CORRUPT_DATA if it can't be determined which blobs the remaining
+  ///   snapshots need. Nothing is deleted in that case
   public Outcome run(Policy policy, boolean dryRun) {
     List<String> ids = repository.snapshots().ids();
     try (TargetInspection inspection =
@@ -121,7 +123,8 @@ public final class Pruning {
     }
   }
 
-  /// Returns whether no unneeded blob is left.
+  /// Deletes and rewrites packs according to the plan, and replaces the index files. Returns
+  /// whether no unneeded blob is left.
   private boolean deletePacks(
       TargetInspection inspection,
       Repacking repacking,
@@ -165,7 +168,7 @@ public final class Pruning {
   /// snapshot must be undamaged, so that a faulty network share can never cause the target to be
   /// emptied.
   ///
-  /// @param held whether the snapshot is from another store, and so is never pruned
+  /// @param held whether the snapshot may come from another store's history, and so is never pruned
   /// @param force whether to treat unreadable parts as lost
   public void forget(String id, boolean held, boolean force) {
     repository.snapshots().requireListed(id);

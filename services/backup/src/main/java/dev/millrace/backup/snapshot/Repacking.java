@@ -14,9 +14,12 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
-/// Deletes and repacks packs. No other code deletes packs. A pack is deleted only when every blob
-/// that a marked snapshot needs from it has been read from another pack, or is durable in a new
-/// one. Deletion comes before writing, so it works on a full target.
+/// Deletes a backup's pack files, after copying any blobs that are still needed into new packs. No
+/// other code deletes packs. A blob is needed if it belongs to a snapshot that was passed to
+/// `TargetInspection.mark`.
+///
+/// A pack is deleted only when every needed blob in it has been read from another pack, or is
+/// durable in a new one. Deletion comes before writing, so this works on a full target.
 final class Repacking {
 
   /// The most extra space that repacking takes at a time.
@@ -118,8 +121,8 @@ final class Repacking {
     moved.clear();
   }
 
-  /// Deletes the selected packs whose contents are unknown, provided that the marked snapshots are
-  /// complete without them. Returns whether no such pack remains.
+  /// Deletes the selected packs whose table of contents is lost, provided that the marked snapshots
+  /// are complete without them. Returns whether no such pack remains.
   boolean deleteWithoutTable(List<SnapshotState> marked, Predicate<Id128> which) {
     if (marked.stream().allMatch(it -> it.absentParts() == 0)) {
       index.packs().withoutTable().stream().filter(which).forEach(this::delete);

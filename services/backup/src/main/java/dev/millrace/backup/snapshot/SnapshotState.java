@@ -3,12 +3,13 @@ package dev.millrace.backup.snapshot;
 import dev.millrace.client.operation.BackupOperations.SnapshotSummary;
 import java.util.Optional;
 
-/// A snapshot, and how much of it the target still has.
+/// A backup snapshot, and how much of it the backup target still has.
 ///
 /// @param summary the summary as it was written; empty if the snapshot's file can't be read
 /// @param absentParts the number of pages, rows and chunks that the target can't supply, including
 ///   those that it never received
-/// @param traced whether all the snapshot's pages were read, so that all its parts are known
+/// @param traced whether all the snapshot's pages (its lists of rows and chunks) were read, so that
+///   all its parts are known
 public record SnapshotState(
     String id, Optional<SnapshotSummary> summary, long absentParts, boolean traced) {
 

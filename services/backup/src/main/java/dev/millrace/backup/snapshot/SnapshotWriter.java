@@ -40,8 +40,9 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/// Creates one snapshot. It writes the packs, then their index, and finally the snapshot's file. An
-/// interruption therefore leaves only packs, which the next run reuses.
+/// Creates one backup snapshot of the store's catalog and chunks. It writes the pack files that
+/// hold the data, then their index, and finally the snapshot's file. An interruption therefore
+/// leaves only packs, which the next run reuses.
 public final class SnapshotWriter {
 
   /// The store to back up.
@@ -79,7 +80,8 @@ public final class SnapshotWriter {
     this.newIndex = new IndexWriter(repository);
   }
 
-  /// Backs up the store's current state. The caller must have taken the [GarbageHold].
+  /// Backs up the store's current state. The caller must have taken the [GarbageHold], which keeps
+  /// deleted chunks from being freed in the meantime.
   public Snapshot write(KnownSnapshots known) {
     repository.target().discardPartial();
     Path checkpoint = scratch.resolve("checkpoint");

@@ -26,8 +26,12 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// One task's view of a target: its index, the damage currently visible, and what each snapshot is
-/// missing. It changes nothing except the [DamageNote]. Not thread-safe.
+/// What one backup task knows about the state of a backup target: where its blobs are, which files
+/// are damaged, and what each snapshot is missing. It changes nothing except the [DamageNote], the
+/// file in which damage is recorded for the next task. Not thread-safe.
+///
+/// A snapshot lists *pages*, and each page lists the ids of *blobs* (chunks and catalog rows),
+/// which are stored in *pack* files.
 final class TargetInspection implements AutoCloseable {
 
   /// The maximum number of lost blobs that are traced to their packs and to users' files.
@@ -137,7 +141,8 @@ final class TargetInspection implements AutoCloseable {
     return repository.damage().keySet().stream().filter(it -> !known.contains(it)).toList();
   }
 
-  /// Returns the documents that have a second copy, except for the damage note.
+  /// Returns the names of the target's metadata files (its marker, its erasure log and the snapshot
+  /// files), each of which has a second copy. The damage note is excluded.
   static List<String> documents(List<String> snapshots) {
     return Stream.concat(
             Stream.of(BackupTarget.MARKER, ErasureLog.FILE),
@@ -145,7 +150,7 @@ final class TargetInspection implements AutoCloseable {
         .toList();
   }
 
-  /// Determines what these snapshots are missing, and marks exactly their blobs as needed.
+  /// Determines what these snapshots are missing, and marks their blobs, and no others, as needed.
   List<SnapshotState> mark(List<String> ids) {
     index.clearMarks();
     lostBlobs.clear();

@@ -17,9 +17,9 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// The last phase of a backup run. It checks each snapshot against the target's contents, rewrites
-/// damaged files from their parity or second copy, and adds missing second copies. If the recovery
-/// key has been replaced, it re-encrypts all files with the new key.
+/// The last phase of a backup run. It checks each snapshot against the backup target's contents,
+/// rewrites damaged files from their parity data or second copy, and adds missing second copies. If
+/// the recovery key has been replaced, it re-encrypts all files with the new key.
 public final class TargetRepair {
 
   /// The result of the repair.

@@ -1,7 +1,7 @@
 package dev.millrace.backup.snapshot;
 
-/// Lets long-running work report its progress and find out whether it has been cancelled.
-/// Thread-safe.
+/// Lets a long-running backup or restore task report its progress and find out whether it has been
+/// cancelled. Thread-safe.
 public interface TaskProgress {
 
   /// Signals that the work is still progressing. Throws if it should stop.
@@ -18,7 +18,7 @@ public interface TaskProgress {
     check();
   }
 
-  /// Returns an instance that only checks for cancellation, and discards the progress figures.
+  /// Returns an instance that only checks for cancellation, and ignores progress reports.
   static TaskProgress of(Runnable check) {
     return new TaskProgress() {
       @Override

@@ -19,8 +19,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 
-/// Verifies a target: it reads all documents and a fraction of the packs, and checks that every
-/// snapshot has all its parts. It updates the damage note, and changes nothing else.
+/// Verifies a backup target: it reads all metadata files and a fraction of the pack files that hold
+/// the data, and checks that every snapshot has all its parts. It records what it finds in the
+/// target's `DamageNote`, and changes nothing else.
 public final class Verification {
 
   private final Repository repository;
@@ -65,8 +66,9 @@ public final class Verification {
     }
   }
 
-  /// Reads all data if the newest snapshot is known to have lost parts. A reader or a sample finds
-  /// only some of the damage, and the next snapshot would build on the rest.
+  /// Reads all data if the newest snapshot is known to have lost parts. A restore or a partial
+  /// verification finds only some of the damage, and the next snapshot would otherwise rely on the
+  /// damaged data that it missed.
   public void beforeWriting(Path scratch) {
     Set<String> damaged = DamageNote.find(repository).orElse(DamageNote.EMPTY).snapshots().keySet();
     if (!damaged.isEmpty()
@@ -75,10 +77,11 @@ public final class Verification {
     }
   }
 
-  /// Reads the packs of a range of slices. Damage that an earlier task has reported is not a
-  /// failure.
+  /// Verifies the packs in a range of slices. Packs are divided into slices by their ids, so that
+  /// scheduled backups can verify the target a little at a time. Damage that an earlier task has
+  /// reported is not a failure.
   ///
-  /// @param to exclusive
+  /// @param to the end of the range, exclusive
   public BackupReport readSlices(int from, int to, Path scratch) {
     Predicate<Id128> chosen =
         pack -> {

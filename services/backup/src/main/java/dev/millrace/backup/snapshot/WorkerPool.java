@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 /// @param <S> the state of a thread
 public final class WorkerPool<S> implements AutoCloseable {
 
-  /// Each thread needs two buffers of the size of a pack. One computes while others wait for a
-  /// disk.
+  /// The number of threads, which depends on the heap because each needs two buffers of the size of
+  /// a backup pack file. Using several lets one compute while others wait for a disk.
   private static final int THREADS =
       Math.clamp(Runtime.getRuntime().maxMemory() / (72 << 20), 1, 6);
 

@@ -21,7 +21,8 @@ public interface BackupTarget {
   /// The file that marks a target. An empty mount point lacks it.
   String MARKER = "millrace-backup";
 
-  /// An earlier state of a target, and the time until which it stays locked.
+  /// An earlier state of an S3 target that object lock has preserved, and the time until which it
+  /// stays locked.
   record Earlier(BackupTarget target, long untilMillis) {}
 
   /// The prefix that turns a file's name into the name of its second copy.
@@ -42,7 +43,7 @@ public interface BackupTarget {
     return new FolderTarget(Path.of(address).normalize());
   }
 
-  /// The address, in the form under which a store remembers it.
+  /// Returns the normalized address, under which a store records this target.
   String address();
 
   /// Creates the folder or the bucket, unless it exists.
@@ -66,7 +67,7 @@ public interface BackupTarget {
   /// Deletes a file, if it exists.
   void delete(String file);
 
-  /// Deletes what interrupted writes have left.
+  /// Deletes the temporary files that interrupted writes have left.
   default void discardPartial() {}
 
   /// Sets a callback that runs periodically while a call waits for a busy server. It may throw to
@@ -85,19 +86,19 @@ public interface BackupTarget {
     return Optional.empty();
   }
 
-  /// Returns the target as it was at the time of a file's oldest version that has been replaced but
-  /// is still locked.
+  /// If a file has been replaced or deleted but object lock still preserves an older version,
+  /// returns the target as it was at the time of the oldest such version.
   default Optional<Earlier> whileLocked(String file) {
     return Optional.empty();
   }
 
-  /// A failure whose message names this target.
+  /// Returns an exception whose message names this target.
   default MillraceException failure(ErrorCode code, String whyAndRemedy) {
     return new MillraceException(
         code, "backup target " + Text.printable(address()) + ": " + whyAndRemedy);
   }
 
-  /// Returns the error for a location that has no marker.
+  /// Returns the error for a location that has no `MARKER` file, and so holds no backup.
   default MillraceException absent() {
     return failure(
         ErrorCode.NO_SUCH_FILE,

@@ -16,9 +16,10 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/// Access to a target's objects on its S3 server. Errors name the target. Thread-safe.
+/// Sends requests for a backup target's objects to its S3 server, and converts failures into errors
+/// that name the target. Thread-safe.
 ///
-/// @param prefix empty, or ending with a slash
+/// @param prefix the target's key prefix within the bucket: empty, or ending with a slash
 record S3Folder(BackupTarget target, S3Client client, String bucket, String prefix) {
 
   /// Some servers list delete markers separately, so sort the entries. Versions from the same
@@ -46,7 +47,7 @@ record S3Folder(BackupTarget target, S3Client client, String bucket, String pref
     return new ObjectListing(this::require, bucket, prefix + start, false);
   }
 
-  /// The current version of a file, without its id.
+  /// Returns the listing entry of a file's current version. It has no version id.
   Optional<ListedVersion> find(String file) {
     return listing(file).entries().filter(it -> file(it).equals(file)).findFirst();
   }

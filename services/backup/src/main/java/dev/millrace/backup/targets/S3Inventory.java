@@ -18,12 +18,13 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 
-/// A file that lists the object versions that were current after a backup run. Thread-safe.
+/// A file in an S3 backup target that lists the object versions that were current after a backup
+/// run. It is used to reconstruct the target's state at an earlier time (`--as-of`). Thread-safe.
 ///
-/// Some servers update a version's `LastModified` when its lock is extended, and only targets on
-/// such servers have inventories. An inventory's lock is never extended, so its own timestamp is
-/// reliable. A timestamp supplied by the writer wouldn't do, because an attacker with the key could
-/// forge it.
+/// That is normally done from timestamps, but some servers update a version's `LastModified` when
+/// its object lock is extended. Only targets on such servers have inventories. An inventory's lock
+/// is never extended, so its own timestamp is reliable. A timestamp supplied by the writer wouldn't
+/// do, because an attacker with the key could forge it.
 record S3Inventory(S3Folder folder) {
   private static final String FILE = "millrace-inventory";
   private static final int ENTRY_BYTES = 16;
@@ -63,8 +64,9 @@ record S3Inventory(S3Folder folder) {
     Set<Bytes> entries =
         folder.send(() -> folder.client().send(request, it -> read(it, last.get().sizeBytes())));
     Predicate<ListedVersion> listed = it -> entries.contains(entry(it));
-    // If there was a later run, it changed the timestamps of the files that a prune wrote, but not
-    // of those that it deleted. Only the inventory alone then describes a consistent state.
+    // If a later backup ran, it changed the timestamps of the files that a prune wrote, but not of
+    // those that the prune deleted. Timestamps would then give an inconsistent state, so use only
+    // the inventory.
     return last.get().equals(all.getFirst()) ? byTime.or(listed) : listed;
   }
 

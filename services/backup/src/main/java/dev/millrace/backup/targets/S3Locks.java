@@ -23,13 +23,13 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Gatherers;
 
-/// Manages a target's object locks, whose mode and period come from the bucket's default retention.
-/// Thread-safe.
+/// Manages the S3 object locks that protect a backup target from deletion. Their mode and period
+/// come from the bucket's default retention. Thread-safe.
 ///
-/// The server locks a file when it is written, but later snapshots need that file too. Each run
-/// therefore extends every lock to at least one period from now. That takes one request per file,
-/// so the expiry time is rounded up to a quarter of the period. As long as it stays the same, only
-/// new files need a request.
+/// The server locks a file when it is written, but later snapshots need that file too. Each backup
+/// run therefore extends every lock to at least one period from now. That takes one request per
+/// file, so the expiry time is rounded up to a quarter of the period. As long as it stays the same,
+/// only new files need a request.
 record S3Locks(S3Folder folder, Clock clock) {
 
   /// A file that holds the lock expiry time of all files older than itself.
@@ -49,7 +49,7 @@ record S3Locks(S3Folder folder, Clock clock) {
 
   /// The bucket's object lock configuration.
   ///
-  /// @param known false if the key isn't allowed to read it
+  /// @param known false if the access key isn't allowed to read it
   private record Setting(boolean known, boolean enabled, Optional<DefaultRetention> period) {}
 
   /// A version that was replaced or deleted, and is still locked.
@@ -186,7 +186,10 @@ record S3Locks(S3Folder folder, Clock clock) {
     throw denied(errorResponse.get(), "s3:PutObjectRetention");
   }
 
-  /// The earlier versions of a file that are still locked, the newest first.
+  /// Returns the versions of a file that were replaced or deleted but are still locked, newest
+  /// first.
+  ///
+  /// @param state selects the version that counts as current
   List<Replaced> replaced(String file, Predicate<ListedVersion> state) {
     if (!setting().enabled) {
       return List.of();

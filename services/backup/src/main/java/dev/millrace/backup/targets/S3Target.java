@@ -98,7 +98,8 @@ final class S3Target implements BackupTarget {
                 : it.modifiedMillis() <= version.modifiedMillis();
   }
 
-  /// The target shows the newest version of each file that passes this test.
+  /// Returns the filter that selects the point in time to show: for each file, the target shows the
+  /// newest version that passes it.
   private synchronized Predicate<ListedVersion> state() {
     if (state == null) {
       state = asOfMillis == PRESENT ? _ -> true : new S3Inventory(folder).asOf(asOfMillis);
@@ -233,8 +234,10 @@ final class S3Target implements BackupTarget {
     }
   }
 
-  /// Detects a bucket of this store by writing a probe file and looking for it in the catalog. Host
-  /// names and ports prove nothing behind a proxy, and another server may have the same keys.
+  /// Rejects a bucket that belongs to this store itself, and returns any warning about its object
+  /// lock settings. Such a bucket is detected by writing a probe file and looking for it in the
+  /// catalog. Host names and ports prove nothing behind a proxy, and another server may have the
+  /// same keys.
   @Override
   public List<String> inspect(Catalog store) {
     boolean known = bucketIn(store).isPresent();
@@ -290,8 +293,8 @@ final class S3Target implements BackupTarget {
   }
 
   /// Returns the error for a missing backup. After plain deletes, a versioned bucket still contains
-  /// it. The advice then suggests the end of the newest run, by which time extending the locks had
-  /// finished changing timestamps.
+  /// the backup, so the message suggests an `--as-of` time. That time is the end of the newest
+  /// backup run, because extending the object locks changes timestamps until then.
   @Override
   public MillraceException absent() {
     var newest = new TreeMap<String, Long>();

@@ -25,8 +25,10 @@ import dev.millrace.wire.FeatureFormat;
 import java.util.List;
 import java.util.Optional;
 
-/// Implements [MoveOperations#NOTE_COPY] and [EraseOperations#NOTE_ROWS], with which clients report
-/// where a copy or a table of rows came from, so that an erasure can trace it. Thread-safe.
+/// Records where a client's data came from, so that erasing the original also finds data that was
+/// derived from it outside the store. With [MoveOperations#NOTE_COPY], a client reports that a file
+/// it uploaded may be a copy of a stored file. With [EraseOperations#NOTE_ROWS], it reports the
+/// parameter table that supplied a job's rows. Thread-safe.
 public record CopyOriginRecorder(Catalog catalog, ContentStore content, Guard rights) {
   private static final int MAX_CANDIDATES = 16;
 

@@ -27,7 +27,9 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/// Implements [FileOperations#COPIES] and [FileOperations#LOST].
+/// Reports how well a file is replicated. [FileOperations#COPIES] returns the number of available
+/// copies and the machines that hold them, and [FileOperations#LOST] returns which of the given
+/// versions are lost.
 public final class FileCopies {
   private FileCopies() {}
 
@@ -62,6 +64,10 @@ public final class FileCopies {
         });
   }
 
+  /// Counts the available copies of a version. Its data may be spread over several volumes (groups
+  /// of chunks stored on the same nodes), so the least protected volume determines the result. For
+  /// an erasure-coded volume, shards are counted instead of copies.
+  ///
   /// @param volumes the version's volumes; empty if its data is stored in the catalog
   static Copies count(List<Volume> volumes, StoragePolicy policy, ClusterStatus status) {
     List<NodeId> masters =

@@ -17,9 +17,9 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Gatherers;
 
-/// Moves keys in a cluster that is below format 10. It copies their current versions, updates the
-/// dependent records, and only then deletes the old names. After a failure, a file may exist under
-/// both names.
+/// The fallback for moving files in a cluster whose data format is older than 10. It copies their
+/// current versions, updates the dependent records, and only then deletes the old names. After a
+/// failure, a file may exist under both names.
 final class CopyingMove {
   /// The number of concurrent changes. Concurrent changes share one catalog commit.
   private static final int AT_ONCE = 16;
@@ -33,6 +33,7 @@ final class CopyingMove {
   }
 
   /// @param keys keys that all move to the same bucket
+  /// @param follow updates the records that refer to the copied files, such as links
   void run(List<SourceKey> keys, Consumer<List<MovedKey>> follow) {
     List<SourceKey> live = keys.stream().filter(SourceKey::live).toList();
     QuotaCheck.requireRoom(

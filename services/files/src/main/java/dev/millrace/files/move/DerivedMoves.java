@@ -13,8 +13,9 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Set;
 
-/// Extends a move and its plan to the results derived from its files, through any chain of rules.
-/// Thread-safe.
+/// Extends a move and its preview to the results that rules have derived from the moved files,
+/// through any chain of rules. The results are reported by the participants, which are the features
+/// that refer to files by name (`MoveParticipant`). Thread-safe.
 record DerivedMoves(MoveParts parts) {
   /// Limits the total size of a move's names, which must fit into one record.
   private static final int NAME_BYTES = RecordChange.VALUE_BYTES / 2;

@@ -8,14 +8,16 @@ import dev.millrace.records.move.Move;
 import java.util.List;
 import java.util.Optional;
 
-/// The record of a move that is in progress, keyed by the move's id.
+/// The catalog record of a move that is in progress, keyed by the move's id. It holds the request,
+/// so that any gateway can resume the move.
 ///
+/// @param leaveRights whether permissions granted on the moved folders stay with the old names
 /// @param untilMillis the time of the newest version that the move saw. A file first stored after
 ///   that is a new file that reuses the name, and isn't moved
 /// @param occupied whether any target already had a file when the move started
-/// @param asked the number of renames that the caller requested. Files moved by the additional
-///   renames aren't counted
-/// @param cutoff the cutoff of the confirmed preview, if there was one
+/// @param asked how many of `renames` the caller requested. The rest were added to move derived
+///   results, whose files aren't counted
+/// @param cutoff the cutoff time of the preview that the user confirmed, if there was one
 record MoveOrder(
     String account,
     String address,

@@ -12,13 +12,14 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
-/// The dependencies of the move classes.
+/// The dependencies shared by the classes that move files and folders.
 ///
 /// @param callers returns an account's current identity and permissions, or empty if it is disabled
 ///   or removed
 /// @param erasing tests whether an erasure is in progress. Erasures search by name, so no key may
 ///   move during one
-/// @param participants the participants, in the order in which they are called
+/// @param participants the features that update their own records when files move, such as links
+///   and rules, in the order in which they are called
 public record MoveParts(
     Catalog catalog,
     Guard guard,

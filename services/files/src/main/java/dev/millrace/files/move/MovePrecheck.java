@@ -31,8 +31,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
-/// Reads all keys of a move once, so that an impossible move is rejected before anything has
-/// changed. Not thread-safe.
+/// Checks a move of files and folders before anything has changed, so that an impossible move is
+/// rejected whole. A move consists of *renames*, each of one file or folder. Call `add` for each
+/// rename; it reads all affected keys once and collects the totals, the *conflicts* (a file already
+/// has the new name) and the *joins* (the version histories of a deleted file and another file
+/// would be merged). Not thread-safe.
 final class MovePrecheck {
   private static final int MAX_RENAMES = 1000;
   private static final int NAMED_CONFLICTS = 100;
@@ -137,7 +140,8 @@ final class MovePrecheck {
         SourceKey.of(versions, rename, Optional.empty())
             .gather(Gatherers.windowFixed(Limits.PAGE_ENTRIES))
             .iterator();
-    // A file may have been moved away or destroyed since its preview.
+    // If the move was previewed, a missing source isn't an error: it may have been moved away or
+    // destroyed since the preview.
     if (!pages.hasNext() && !(asked && move.cutoff().isPresent())) {
       throw NotFoundErrors.object(source.name(), rename.from().path());
     }

@@ -4,9 +4,11 @@ import dev.millrace.client.operation.MoveOperations.Progress;
 import dev.millrace.records.Kind;
 import java.util.Optional;
 
-/// The progress of a [MoveOrder], stored under the same id. Each step replaces this record in the
-/// same commit that moves its keys, so two gateways can't both take the same step.
+/// The progress of a move, stored under the same id as its [MoveOrder]. A move is a list of
+/// renames, carried out in *steps* that each move one batch of keys. Each step replaces this record
+/// in the same commit that moves its keys, so two gateways can't both take the same step.
 ///
+/// @param account the id of the account that started the move
 /// @param next the index of the rename in progress
 /// @param after the last finished key of that rename
 record MoveState(
@@ -29,7 +31,10 @@ record MoveState(
     return with(movedFiles, leftFiles, progress.problem().or(() -> problem), endedMillis);
   }
 
-  /// Returns the state after a failure that affects all remaining files.
+  /// Returns the state after a failure that affects all remaining files. They are counted as left
+  /// behind.
+  ///
+  /// @param renames the number of renames in the move
   MoveState stopped(int renames, String why) {
     long rest = Math.max(0, progress.totalFiles() - progress.files() - progress.leftFiles());
     return with(0, rest, Optional.of(why), endedMillis).at(renames, Optional.empty());

@@ -32,9 +32,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/// One step of a move. It moves the next batch of keys in a single commit, together with their
-/// dependent records and the new [MoveState]. Every file therefore has exactly one name at all
-/// times, and any gateway can take the next step. Not thread-safe.
+/// One step of a move of files and folders. It moves the next batch of keys in a single commit,
+/// together with the new [MoveState] and the records that depend on those keys, such as links. Each
+/// [MoveParticipant] supplies the changes to its own records. Every file therefore has exactly one
+/// name at all times, and any gateway can take the next step. Not thread-safe.
 final class MoveStep {
   /// Limits the size of a batch, because a larger command would delay other writers.
   private static final int KEYS = 500;
@@ -60,7 +61,7 @@ final class MoveStep {
     this.row = row;
   }
 
-  /// Returns false when another gateway has taken this step.
+  /// Takes the step. Returns false if another gateway has taken it first.
   boolean run() {
     MoveState state = row.value();
     Optional<Caller> caller = parts.callers().apply(order.account());
@@ -184,6 +185,9 @@ final class MoveStep {
               && keys.getFirst().rename().to().bucket().equals(rename.to().bucket()));
     }
 
+    /// Moves the batch's keys, except those that must be skipped, and stores the new state in the
+    /// same commit.
+    ///
     /// @param mayConflict whether to check the destinations for existing files first. The catalog
     ///   checks them in any case
     void commit(boolean mayConflict) {

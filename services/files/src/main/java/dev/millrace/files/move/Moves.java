@@ -45,9 +45,13 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Implements the operations that move files and folders. A request works on its move for up to a
-/// second, so a small move finishes within the request. [Duty#MOVES] finishes moves that no request
-/// is advancing. Thread-safe. See decision 137.
+/// Implements the operations that move files and folders. A move is stored in the catalog and
+/// carried out in batches by [MoveStep]. It may include *companions*: renames that are added
+/// automatically, such as the analysis result next to a file.
+///
+/// A request works on its move for up to a second, so a small move finishes within the request, and
+/// the client keeps calling to advance a larger one. The background task [Duty#MOVES] finishes
+/// moves that no request is advancing. Thread-safe. See decision 137.
 public final class Moves {
   private static final Duration SLICE = Duration.ofSeconds(1);
   private static final Duration RETENTION = Duration.ofMinutes(10);
@@ -146,8 +150,8 @@ public final class Moves {
                     && !version.stored().details().tags().isEmpty());
   }
 
-  /// Checks the permissions for one rename. A rule at the destination could expire the versions, so
-  /// moving them counts as destroying them.
+  /// Checks the permissions for one rename. A retention rule at the destination could expire the
+  /// versions, so moving them requires permission to destroy them.
   private static void requireRights(PermissionCheck rights, Caller caller, Renamed rename) {
     rights.require(caller, Right.READ, rename.from().bucket(), rename.from().path());
     rights.requireDestroy(caller, rename.from().bucket(), rename.from().path());
@@ -312,9 +316,9 @@ public final class Moves {
         "move: no such move, or it ended long ago: check where its files are now");
   }
 
-  /// Returns the steps of [Duty#MOVES]: one for each move that has made no progress since the last
-  /// call. A step stops as soon as a request takes over its move. This method also deletes the
-  /// state of moves that finished a while ago.
+  /// Returns the work for the background task [Duty#MOVES]: one action for each move that has made
+  /// no progress since the last call. An action stops as soon as a request takes over its move.
+  /// This method also deletes the state of moves that finished more than `RETENTION` ago.
   public Map<String, Runnable> stalled() {
     Set<Row<MoveState>> before = seen;
     seen = Set.copyOf(records.all(MoveState.KIND, ""));
@@ -341,8 +345,9 @@ public final class Moves {
     }
   }
 
-  /// Moves a single file or folder. A node of release 0.3 returns a key as [Moved#next], and such a
-  /// move continues as a merge.
+  /// Moves a single file or folder. If a node of release 0.3 began the move, the continuation token
+  /// ([Moved#next]) is a key instead of a move id. The remaining files are then merged into the
+  /// destination.
   private Moved moveOne(Caller caller, MoveOperations.Move request) {
     Matcher next = NEXT.matcher(request.after().orElse(""));
     if (next.matches()) {

@@ -22,9 +22,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
-/// A key that a rename covers, with its version history.
+/// One key (file name) that is about to be moved, with its version history.
 ///
-/// @param history the key's versions, newest first
+/// @param rename the rename, of this file or of a folder that contains it
+/// @param history the key's versions and delete markers, newest first
 record SourceKey(Renamed rename, List<Listed> history) {
   /// Concurrent lookups share a round trip to the catalog.
   private static final int AT_ONCE = 32;
@@ -114,13 +115,15 @@ record SourceKey(Renamed rename, List<Listed> history) {
     return live() && !newest().folderMarker();
   }
 
-  /// Whether moving the key would replace a file. Two markers of one folder are not a conflict.
+  /// Whether moving the key would replace `occupant`, the current file at the new name. It isn't a
+  /// conflict if both are folder markers (empty objects that stand for a folder).
   boolean conflictsWith(Optional<Listed> occupant) {
     return occupant.isPresent() && !(occupant.get().folderMarker() && newest().folderMarker());
   }
 
-  /// Returns whether the key is part of an analysis result whose report has a conflict. The key
-  /// must then stay too, or it would become part of the other analysis.
+  /// Returns whether the key is a file in an analysis result folder whose report will be skipped
+  /// because the destination already has a report. The key must then stay too, or it would become
+  /// part of the other analysis.
   boolean belongsToSkippedReport(UncheckedVersionLookup versions) {
     String path = from().path();
     String folder = AnalysisResults.folderOf(path);

@@ -21,8 +21,9 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Counts the downloads of versions whose retention depends on requests. For a bucket without a
-/// rule it parses no JSON, which keeps the file commands fast. Thread-safe.
+/// Counts the downloads ("requests") of file versions, in the buckets where each download extends a
+/// version's retention. For a bucket without a retention rule it parses no JSON, which keeps the
+/// file commands fast. Thread-safe.
 public final class DownloadCounter {
   private static final Logger LOG = LoggerFactory.getLogger(DownloadCounter.class);
 

@@ -37,9 +37,13 @@ import java.util.stream.Gatherers;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Destroys versions that have expired under a keep rule. A step examines only the keys that are
-/// due or have changed, and scans a whole bucket once when its rule is new. One process per cluster
-/// runs it, but it remains correct if two do.
+/// Destroys versions that have expired under a *keep rule*: a bucket's setting that limits how long
+/// old versions are kept, or keeps each version for a period per download. S3 lifecycle rules are
+/// applied separately.
+///
+/// A background task calls `step` repeatedly. It examines only the keys that two indexes list as
+/// due or changed. When a bucket's rule is new, a *survey* scans the whole bucket once to fill
+/// those indexes. One process per cluster runs the task, but it remains correct if two do.
 public final class Expiry {
   private static final Logger LOG = LoggerFactory.getLogger(Expiry.class);
   private static final int PAGE_KEYS = 200;
@@ -55,7 +59,7 @@ public final class Expiry {
   private final Supplier<Set<VersionId>> inUse;
 
   /// @param clock must not follow a system clock that is briefly ahead
-  /// @param period how long one request keeps a version
+  /// @param period how long one download keeps a version
   /// @param inUse supplies the inputs of unfinished jobs, which are kept. It is called only when
   ///   something is due
   public Expiry(
@@ -89,8 +93,9 @@ public final class Expiry {
     return true;
   }
 
-  /// Starts indexing the results bucket on the first step. If the period has changed, all expiry
-  /// times change, so the affected buckets are scanned again.
+  /// Stores the configured retention period, and on the first call also the rule of the results
+  /// bucket. If the period has changed, all expiry times that depend on downloads change, so the
+  /// affected buckets are scanned again.
   private void adoptPeriod() {
     var period = new Period(periodMillis);
     if (records.get(PERIOD, "").filter(row -> row.value().equals(period)).isPresent()) {

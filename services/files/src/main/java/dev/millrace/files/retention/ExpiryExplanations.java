@@ -25,8 +25,12 @@ final class ExpiryExplanations {
 
   private ExpiryExplanations() {}
 
+  /// Explains a version's expiry under its bucket's keep rule (retention setting).
+  ///
   /// @param old whether the version was replaced or deleted
   /// @param replaceable whether a put or a delete of its key destroys the version at once
+  /// @param end when the version expires, or empty if it never does
+  /// @param periodMillis how long one download keeps a version
   static String of(
       StoredKeepRule rule,
       boolean old,
@@ -123,7 +127,7 @@ final class ExpiryExplanations {
         : reason;
   }
 
-  /// Writes a time in the largest unit that divides it: `7 days`.
+  /// Formats a duration in the largest unit that divides it exactly, such as `7 days`.
   static String time(long millis) {
     Map.Entry<String, Long> unit =
         UNITS.stream().filter(it -> millis % it.getValue() == 0).findFirst().orElseThrow();

@@ -13,12 +13,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// Reports what the retention rules would remove now, without changing anything.
+/// Reports what the buckets' keep rules (Millrace's own retention settings) and S3 lifecycle rules
+/// would remove now, without changing anything.
 public final class ExpiryForecast {
 
   private ExpiryForecast() {}
 
-  /// Returns the retention period per request that was in force at the last step of [Expiry].
+  /// Returns how long one download keeps a version, according to the setting that [Expiry] used
+  /// when it last ran.
   public static Optional<Duration> period(Catalog catalog) {
     return new Records(catalog)
         .get(RetentionRecords.PERIOD, "")

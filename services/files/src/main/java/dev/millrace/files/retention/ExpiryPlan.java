@@ -6,7 +6,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
-/// The result of applying a keep rule to the versions of one key.
+/// Which versions of one key have expired under the bucket's retention rule, and when the next one
+/// will.
 ///
 /// @param destroy the entries to destroy, oldest first, so that an interrupted run never exposes an
 ///   older version

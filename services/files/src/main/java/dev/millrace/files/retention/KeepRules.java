@@ -53,12 +53,14 @@ import java.util.Optional;
 import java.util.Set;
 
 /// Implements the retention operations: showing and setting a bucket's keep rule, explaining when a
-/// version expires, and keeping a version longer. Thread-safe.
+/// version expires, and keeping a version longer. A *keep rule* is Millrace's own retention
+/// setting, separate from S3 lifecycle rules. It can limit how long old versions are kept, and can
+/// keep each version for one period per download ("by requests"). Thread-safe.
 public final class KeepRules {
   private static final Duration MIN_TIME = Duration.ofSeconds(1);
   private static final Duration MAX_TIME = Duration.ofDays(36_500);
 
-  /// The system buckets whose versions expire by age.
+  /// The system buckets that hold job data. Their versions expire by age.
   static final Set<BucketName> OF_JOBS =
       Set.of(
           BucketName.RESULTS,
@@ -129,8 +131,8 @@ public final class KeepRules {
       return new Why(Optional.empty(), 0, "it is kept until it is removed");
     }
     Why why = explain(version);
-    // An expiry that read an earlier count or rule has either destroyed the version by now, or will
-    // fail. So the date is reliable only if the version still exists.
+    // Check that the version still exists. An expiry task that read an older download count or rule
+    // has either destroyed it by now, or will fail, so only then is the date reliable.
     var _ = catalog.query(new CatalogQuery.GetVersion(ObjectRef.of(version)));
     return why;
   }
@@ -197,8 +199,9 @@ public final class KeepRules {
         && catalog.query(new CatalogQuery.GetBucket(stored.bucket())).settings().replaces();
   }
 
-  /// Keeps a version until a given time. A concurrent expiry that read the old count either fails
-  /// or has already destroyed the version, which the final call to `why` then reports.
+  /// Keeps a version until a given time, which is stored in the version's download count record. A
+  /// concurrent expiry that read the old record either fails or has already destroyed the version,
+  /// which the final call to `why` then reports.
   private Why keep(Caller caller, RetentionOperations.KeepVersion request) {
     BucketName bucket = request.bucket();
     ObjectKey key = request.key();

@@ -33,13 +33,16 @@ import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Applies keep rules to individual keys during one step of [Expiry]. Thread-safe.
+/// Destroys the expired versions of individual keys, during one run of [Expiry]. The bucket's *keep
+/// rule* (its retention setting) decides when a version expires, possibly based on the version's
+/// download count. Thread-safe.
 ///
-/// Each destroy command has three conditions: the rule, the version's request count and the key's
+/// Each destroy command has three conditions: the rule, the version's download count and the key's
 /// current version must be unchanged since they were read. An operation that races with expiry
 /// therefore either comes first and is respected, or finds that the version is gone.
 final class KeyExpiry {
-  /// A longer history is handled in parts, the oldest first.
+  /// The most versions of one key that are examined at once. A longer history is handled in parts,
+  /// the oldest first.
   private static final int WINDOW_ENTRIES = 5_000;
 
   /// How long to postpone a version that is due, but is locked or being read by a job: one hour.
@@ -110,9 +113,9 @@ final class KeyExpiry {
       this.key = key;
     }
 
-    // The order of the reads matters. Counts are read before the history, so a count without a
-    // matching version is an orphan. The rule is read after the history, so it can't belong to an
-    // earlier bucket.
+    // The order of the reads matters. Download counts are read before the history, so a count
+    // without a matching version is certainly an orphan. The rule is read after the history, so it
+    // can't belong to a deleted bucket of the same name.
     void run(RecordChange done) {
       records
           .all(COUNTS, RetentionRecords.countPrefix(bucket, key))
@@ -157,7 +160,7 @@ final class KeyExpiry {
       return true;
     }
 
-    /// @return when to examine the key again
+    /// Destroys the key's expired versions, and returns when to examine the key again.
     private Optional<Long> expire(Row<StoredKeepRule> rule) {
       lockable = catalog.query(new CatalogQuery.GetBucket(bucket)).settings().objectLock();
       ExpiryPlan plan =
@@ -176,8 +179,8 @@ final class KeyExpiry {
       return truncated && destroyed > 0 ? Optional.of(nowMillis + 1) : plan.nextMillis();
     }
 
-    /// Adds a delete marker above the current version. Checking the version's count rewrites the
-    /// count record, so it has to be read again.
+    /// Hides the current version by adding a delete marker. The command checks that the download
+    /// count is unchanged by rewriting its record, so that record has to be read again afterwards.
     private void hide(Row<StoredKeepRule> rule, Listed listed) {
       String name = countKey(listed);
       Row<Count> count = counts.get(name);

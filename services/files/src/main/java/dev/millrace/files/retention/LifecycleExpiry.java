@@ -34,19 +34,21 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Gatherers;
 
-/// Applies the S3 lifecycle rules of all buckets. A step reads the versions under the rules'
-/// prefixes. Each delete is conditional on the key's current version being unchanged, and the
-/// catalog refuses to delete locked versions. One process per cluster runs it, but it remains
-/// correct if two do. Not thread-safe.
+/// Applies the S3 lifecycle rules of all buckets. A background task calls `step` repeatedly, which
+/// makes a *pass* over each bucket, reading the versions under the rules' prefixes. Each delete is
+/// conditional on the key's current version being unchanged, and the catalog refuses to delete
+/// locked versions. One process per cluster runs the task, but it remains correct if two do. Not
+/// thread-safe.
 ///
 /// Versions become due at the start of a day, so each bucket gets a pass then, and another when its
-/// rules change. Further passes find only what has changed since, and are rate-limited.
+/// rules change. Further passes on the same day can only find what has changed since, and are
+/// rate-limited.
 public final class LifecycleExpiry {
   /// The catalog commits this many deletes in one batch.
   private static final int AT_ONCE = 64;
 
   /// After a pass, a bucket is skipped for this multiple of the pass's duration, but not beyond the
-  /// end of the day.
+  /// end of the day. For example, a one-second pass is followed by a 100-second rest.
   private static final int REST_FACTOR = 100;
 
   private final Map<Row<StoredBucketRules.Lifecycle>, Long> restingUntilMillis = new HashMap<>();
@@ -124,8 +126,9 @@ public final class LifecycleExpiry {
     private long noncurrentSeen;
     private long dueVersions;
 
-    /// The date of the previous entry in the listing, which is the next newer one. Unlike a keep
-    /// rule, a lifecycle rule uses the dates that imported versions had at their source.
+    /// The creation time of the previous entry in the listing, which is the next newer version.
+    /// Lifecycle rules, unlike Millrace's own keep rules, use the dates that imported versions had
+    /// at their source.
     private long successorMillis = nowMillis;
 
     Pass(Row<StoredBucketRules.Lifecycle> row, boolean dryRun) {

@@ -32,9 +32,11 @@ import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 
-/// Applies the keep rule, the lifecycle rules and the default lock of one bucket to the history of
-/// a file, as it is now or as it will be after a change. Every expiry date and lock that `why`, the
-/// console, links and previews show is calculated here. It changes nothing. Thread-safe.
+/// Predicts when the versions of a file will expire or be locked, either as things stand or after a
+/// planned write, move or undelete. It applies three settings of one bucket: Millrace's own keep
+/// rule (see `StoredKeepRule`), the S3 lifecycle rules, and the default object lock. Every expiry
+/// date and lock that the `why` command, the console, links and previews show is calculated here.
+/// It changes nothing. Thread-safe.
 public final class RetentionForecast {
   private static final long NEVER = Long.MAX_VALUE;
 
@@ -75,11 +77,13 @@ public final class RetentionForecast {
   private final long periodMillis;
 
   public RetentionForecast(Catalog catalog, Bucket bucket, long nowMillis) {
-    // No period is recorded before the first expiry step, so assume the minimum of one day.
+    // The background task that expires versions records the retention period. Until it has run
+    // once, assume the minimum of one day.
     this(catalog, bucket, nowMillis, ExpiryForecast.period(catalog).orElse(Duration.ofDays(1)));
   }
 
-  /// @param period `compute.keep-results`
+  /// @param period how long one request keeps a version, which is the setting
+  ///   `compute.keep-results`
   RetentionForecast(Catalog catalog, Bucket bucket, long nowMillis, Duration period) {
     this.records = new Records(catalog);
     this.bucket = bucket;
@@ -168,8 +172,11 @@ public final class RetentionForecast {
     }
   }
 
-  /// Reports what would be locked, and what would expire sooner, if a history moved to a key and
-  /// replaced the file there.
+  /// Reports what would be locked, and what would expire sooner, if a file's version history moved
+  /// to `key` and replaced the file there.
+  ///
+  /// @param source the forecast for the bucket that the file comes from
+  /// @param present the versions that `key` has now, newest first
   void ofMove(
       RetentionForecast source,
       KeyHistory moved,
@@ -337,6 +344,8 @@ public final class RetentionForecast {
         : version.details().get().lock();
   }
 
+  /// Returns whether a version is new to this bucket, because it doesn't exist yet or is being
+  /// moved from another bucket.
   private boolean arrives(Version version) {
     return version.ref().filter(it -> it.bucket().equals(bucket.name())).isEmpty();
   }

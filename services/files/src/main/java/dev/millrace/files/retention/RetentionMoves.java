@@ -28,9 +28,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Moves the request counts that extend a version's retention together with the version. A moved
-/// version keeps its date, so the plan also lists the destination's rules and the files that they
-/// would expire or lock. Thread-safe.
+/// Handles retention when files are moved. A keep rule can retain a version longer the more often
+/// it is requested, so this class moves the request counts together with the versions. A moved
+/// version keeps its date, so the move's preview also lists the destination's rules and the files
+/// that they would expire or lock. Thread-safe.
 public final class RetentionMoves implements MoveParticipant {
   private final Catalog catalog;
   private final Records records;

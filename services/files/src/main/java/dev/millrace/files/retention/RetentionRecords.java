@@ -12,12 +12,14 @@ import dev.millrace.records.UncheckedVersionLookup;
 import java.util.Locale;
 import java.util.Optional;
 
-/// The record kinds used for retention, and their key formats.
+/// The kinds of catalog record that implement keep rules, and their key formats. A keep rule
+/// ([StoredKeepRule]) determines when the versions in a bucket expire.
 final class RetentionRecords {
   /// An empty value, for records whose key carries all the information.
   record Mark() {}
 
-  /// The position of the scan over the versions that existed before a rule was set.
+  /// The position of a survey, which is the scan over the versions that already existed when a rule
+  /// was set.
   record Survey(Optional<String> afterKey) {}
 
   /// The requests and the explicit hold that extend a version's retention.
@@ -32,7 +34,7 @@ final class RetentionRecords {
     }
   }
 
-  /// The retention period per request with which the index was built.
+  /// The retention period per request with which the `DUE` index was built.
   record Period(long millis) {}
 
   /// The keep rules, keyed by bucket name. While a bucket has a rule, the catalog writes a
@@ -56,9 +58,9 @@ final class RetentionRecords {
   /// One record, with an empty key.
   static final Kind<Period> PERIOD = new Kind<>("keep-period", Period.class, Kind.Access.NONE);
 
-  /// The revisions of rules that have been replaced. Many concurrent commands can be conditional on
-  /// the absence of such a record, whereas a condition on the rule itself would have to rewrite the
-  /// rule.
+  /// The revisions of rules that have been replaced. A command checks that a rule is unchanged by
+  /// requiring that its revision has no record here. Many concurrent commands can do that, whereas
+  /// a condition on the rule's own record would have to rewrite it.
   static final Kind<Mark> RETIRED = new Kind<>("retired-keep-rule", Mark.class, Kind.Access.NONE);
 
   private RetentionRecords() {}
@@ -79,7 +81,8 @@ final class RetentionRecords {
     return countPrefix(bucket, key) + version;
   }
 
-  /// Returns a change that must be committed with every change to a rule.
+  /// Returns the change that marks a rule's current revision as replaced. It must be committed with
+  /// every change to the rule.
   static RecordChange retire(Row<StoredKeepRule> rule) {
     return RETIRED.put(Long.toString(rule.revision()), new Mark());
   }

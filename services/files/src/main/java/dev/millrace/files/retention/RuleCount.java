@@ -12,7 +12,9 @@ import dev.millrace.records.Row;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/// Counts the versions in a bucket that a keep rule would expire.
+/// Counts the versions in a bucket that a keep rule ([StoredKeepRule]) would expire, to preview the
+/// rule's effect. The bucket's versions are passed to `test`, which returns false when the limit on
+/// counted versions has been passed.
 final class RuleCount implements Predicate<Entry> {
   /// The maximum number of versions to read.
   private static final int COUNTED_VERSIONS = 500_000;

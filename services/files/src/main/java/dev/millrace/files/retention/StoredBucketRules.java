@@ -15,7 +15,7 @@ import dev.millrace.records.Row;
 import dev.millrace.records.audit.Audit;
 import java.util.List;
 
-/// Keeps the lifecycle rules and the tags of buckets as general records. Thread-safe.
+/// Stores the S3 lifecycle rules and the tags of buckets in the catalog. Thread-safe.
 public final class StoredBucketRules {
   /// A bucket's lifecycle rules. Like its tags, they don't apply to a later bucket with the same
   /// name.

@@ -2,13 +2,15 @@ package dev.millrace.files.retention;
 
 import java.util.Optional;
 
-/// A keep rule, which determines when the versions in one bucket expire. A bucket without a rule
-/// keeps everything.
+/// A keep rule, which determines when the versions in one bucket expire. It has two optional parts:
+/// a fixed time for replaced versions, and a time that grows with the number of requests for a
+/// version. A bucket without a rule keeps everything.
 ///
 /// @param bucketId prevents the rule from applying to a later bucket with the same name
 /// @param oldVersionsMillis how long a version is kept after it was replaced or deleted
-/// @param byRequests whether a version is kept for one period per request, with a minimum of one
-///   period
+/// @param byRequests whether a version is kept for one retention period per request, and for at
+///   least one period. With a period of a week, a version that was requested three times is kept
+///   for three weeks
 /// @param notBeforeMillis nothing expires before this time, so that a mistaken rule can be undone
 record StoredKeepRule(
     long bucketId, Optional<Long> oldVersionsMillis, boolean byRequests, long notBeforeMillis) {
@@ -18,10 +20,11 @@ record StoredKeepRule(
   /// The last millisecond of the year 9999, which caps all expiry times.
   private static final long LATEST_MILLIS = 253_402_300_799_999L;
 
-  /// A rule that is set at `nowMillis`.
+  /// Creates a rule that is set at `nowMillis`, and takes effect after a notice period.
   static StoredKeepRule set(
       long bucketId, Optional<Long> oldVersionsMillis, boolean byRequests, long nowMillis) {
-    // With requests, a short time for old versions must not shorten the notice for current ones.
+    // A rule that counts requests also expires current versions, so it always gets the full notice
+    // period, even if old versions are kept for less than that.
     long notice =
         byRequests ? NOTICE_MILLIS : Math.min(NOTICE_MILLIS, oldVersionsMillis.orElse(0L));
     return new StoredKeepRule(bucketId, oldVersionsMillis, byRequests, nowMillis + notice);

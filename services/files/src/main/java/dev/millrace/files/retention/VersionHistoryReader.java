@@ -18,11 +18,12 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 
-/// Reads versions and delete markers, each with the time at which it was replaced. If the last
-/// version of a page is destroyed concurrently, that key's history restarts from its current
-/// version.
+/// Reads the history of a key: its versions and delete markers, each with the time at which it was
+/// replaced. Histories are read in pages. If the last version of a page is destroyed concurrently,
+/// the next page starts again at that key's current version, so visitors must expect repeats.
 final class VersionHistoryReader {
-  /// Most keys have few versions, and the rest of a page belongs to other keys.
+  /// The first page is small, because most keys have few versions and the rest of the page would be
+  /// wasted on other keys.
   private static final int FIRST_PAGE_ENTRIES = 8;
 
   /// The place of a version in the history of its key.

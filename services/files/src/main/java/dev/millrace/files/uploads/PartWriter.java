@@ -38,8 +38,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// Writes the next part of an upload, and commits it together with the upload's record. If two
-/// writers start at the same offset, only one succeeds. Thread-safe.
+/// Writes the next part of a resumable upload, and commits it together with the upload's record. If
+/// two writers start at the same offset, only one succeeds. Thread-safe.
 record PartWriter(
     Records records,
     StoredParts parts,
@@ -53,7 +53,8 @@ record PartWriter(
 
   private static final Duration PART_TIME = Duration.ofSeconds(10);
 
-  /// With this many parts, the manifest of the largest file still fits into a command.
+  /// The limit on parts per upload. It ensures that the manifest (chunk list) of the largest file
+  /// still fits into one catalog command.
   private static final int MAX_PARTS = 100_000;
 
   /// Stores one part, starting with the block that `body` has already read. The last part commits
@@ -89,10 +90,11 @@ record PartWriter(
     }
   }
 
-  /// Cancels an upload that would replace a file stored after its cutoff. Identical content is
-  /// accepted, because a client repeats a small upload if the response was lost.
+  /// Cancels an upload that would replace a file stored after the upload's cutoff, a catalog
+  /// sequence number that the client supplied. Identical content is accepted, because a client
+  /// repeats a small upload if the response was lost.
   ///
-  /// @return the condition under which this check still holds at the commit
+  /// @return the precondition that makes the commit fail if the file changes after this check
   private Precondition requireUnchanged(Row<OpenUpload> row, Written last) {
     Upload upload = row.value().upload();
     if (row.value().cutoff().isEmpty()) {
@@ -120,8 +122,8 @@ record PartWriter(
     return new Precondition.Matches(etag.get());
   }
 
-  /// Writes a part's chunks as pieces of the final version, so that they follow its bucket's
-  /// storage policy and `catalog rebuild` can find the file.
+  /// Writes a part's chunks under the name and version id of the final file, so that they follow
+  /// its bucket's storage policy and `catalog rebuild` can find the file.
   private Written fill(OpenUpload open, WrappedKey key, ResumableMd5 md5, UploadBody body) {
     Upload upload = open.upload();
     boolean whole = open.parts() == 0 && body.endsFile();
@@ -217,7 +219,8 @@ record PartWriter(
           ErrorCode.NO_SUCH_RECORD, "upload: its earlier parts were removed: start a new one");
     }
     Manifest all = Manifest.concatenation(List.of(earlier.get(), last.manifest()));
-    // Only the last part has chunks that the catalog does not count yet, so only its age matters.
+    // Use the lease time of the last part. The earlier parts are already committed, so only the
+    // last part's chunks could be collected as garbage if they are too old.
     return new Content.Chunked(
         new Manifest(all.extents(), all.shortfall(), last.manifest().leasedMillis()));
   }

@@ -11,12 +11,13 @@ import dev.millrace.wire.crypto.MasterKeys;
 import java.util.Arrays;
 import java.util.Base64;
 
-/// The encrypted secrets of an upload: the data key for all its parts, and the state of its MD5
-/// computation. That state contains bytes of the file, so it is encrypted in the same way as inline
-/// content.
+/// The encrypted secrets of a resumable upload: the data key for all its parts, and the state of
+/// its running MD5 computation. That state contains bytes of the file, so it is encrypted with the
+/// chunk cipher, like the small files that are stored in the catalog.
 ///
-/// @param wrappedKey the wrapped data key, in Base64
-/// @param sealedAs the local number of the chunk id under which the state is encrypted
+/// @param masterKeyNumber the master key that encrypts the data key
+/// @param wrappedKey the encrypted data key, in Base64
+/// @param sealedAs a random number that stands in for the chunk id that the cipher needs
 /// @param md5 the encrypted MD5 state, in Base64
 record ResumableUploadSecrets(int masterKeyNumber, String wrappedKey, long sealedAs, String md5) {
   private static final int TAG_BYTES = EncryptedChunk.ENCRYPTED_FRAME_BYTES - Limits.FRAME_BYTES;

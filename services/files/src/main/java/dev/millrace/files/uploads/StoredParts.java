@@ -25,12 +25,14 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The parts of unfinished uploads: versions in [BucketName#UPLOADS] with the keys `UPLOAD/NUMBER`,
-/// where `UPLOAD` is the key of the upload's record. Thread-safe.
+/// Manages the parts of unfinished resumable uploads. They are stored as versions in the system
+/// bucket [BucketName#UPLOADS] with the keys `UPLOAD/NUMBER`, where `UPLOAD` is the key of the
+/// upload's record. Thread-safe.
 final class StoredParts {
   private static final Logger LOG = LoggerFactory.getLogger(StoredParts.class);
 
-  /// The number of parts destroyed concurrently, so that they share one log write.
+  /// The number of parts that are listed and then destroyed concurrently, so that they share one
+  /// write to the catalog's log.
   private static final int PAGE_PARTS = 64;
 
   private final Catalog catalog;

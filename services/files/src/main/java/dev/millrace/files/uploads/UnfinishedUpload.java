@@ -23,7 +23,7 @@ import java.util.stream.Stream;
 /// @param parts the folder that holds its parts
 /// @param abort aborts the upload, unless it has already finished
 public record UnfinishedUpload(KeyScope file, KeyScope parts, Runnable abort) {
-  /// The uploads of the files that a scope covers.
+  /// Returns the unfinished uploads of the files in a scope.
   public static List<UnfinishedUpload> within(Catalog catalog, KeyScope scope) {
     var records = new Records(catalog);
     Stream<UnfinishedUpload> resumable =

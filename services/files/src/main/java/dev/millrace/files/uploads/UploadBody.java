@@ -8,8 +8,9 @@ import java.io.IOException;
 import java.io.InputStream;
 import org.jspecify.annotations.Nullable;
 
-/// Reads the body of one request in blocks. A failure of the stream ends the body, so that the
-/// bytes before it can be stored. Not thread-safe.
+/// Reads the body of one resumable upload request in blocks. If the stream fails, that counts as
+/// the end of the body, so that the bytes received before the failure can be stored. Not
+/// thread-safe.
 final class UploadBody {
   private final InputStream source;
   private final byte[] block;

@@ -34,9 +34,13 @@ public record StoredAlertSettings(Records records, MasterKeys keys) {
   /// [AlertDestinations] with the webhook's URL encrypted.
   record Encrypted(Optional<EncryptedSecret> webhook, String format, Optional<String> email) {}
 
+  /// A copy of the `[alerts]` settings in one master's `millrace.toml`.
   record FileCopy(String node, Encrypted destinations) {}
 
-  /// @param files newest first
+  /// The catalog record.
+  ///
+  /// @param saved the destinations that an administrator has saved, if any
+  /// @param files the copies of the masters' settings, newest first
   record Stored(Optional<Encrypted> saved, List<FileCopy> files) {}
 
   private static final Kind<Stored> KIND =

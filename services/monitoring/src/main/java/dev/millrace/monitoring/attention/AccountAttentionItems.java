@@ -27,12 +27,13 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/// Builds the attention items for one account's rules, jobs, shares and upload links. Items never
-/// quote an error message, which could name a file that the account may no longer read.
-/// Thread-safe.
+/// Builds the entries of the [AttentionList] that concern one account's rules, jobs, shares and
+/// upload links. These items never quote an error message, which could name a file that the account
+/// may no longer read. Thread-safe.
 ///
 /// An item id consists of a stem that identifies the subject, a dot, and a number that changes
-/// whenever there is something new to see.
+/// whenever there is something new to see. For example, `upload-ID.3` becomes `upload-ID.4` when
+/// the upload link receives its fourth file.
 public record AccountAttentionItems(
     Handlers handlers, RuleRecords ruleRecords, Guard guard, Links links, Clock clock) {
   /// Failed jobs and shares are listed for this long.
@@ -95,7 +96,8 @@ public record AccountAttentionItems(
                                         : rule.owner() + " or ")))));
   }
 
-  /// Returns those of a folder and its granted subfolders that the caller may read.
+  /// Returns the folder itself and the subfolders that are granted to the caller, keeping only the
+  /// ones that the caller may read.
   private Stream<KeyScope> readableIn(Caller caller, KeyScope folder) {
     return Stream.concat(
             Stream.of(folder),
@@ -123,8 +125,8 @@ public record AccountAttentionItems(
                 "new files won't be processed until the problem is fixed"));
   }
 
-  /// Returns the number for a blocked rule's item id. It changes when the problem changes, or when
-  /// the rule has processed files in between.
+  /// Returns the number that ends a blocked rule's item id. It changes when the problem changes, or
+  /// when the rule has processed more files before being blocked again.
   private static long stop(RuleStatus rule) {
     return Integer.toUnsignedLong(
         (rule.problem() + " " + rule.done() + " " + rule.failed()).hashCode());

@@ -27,9 +27,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/// Implements [AttentionOperations], the list of items that need a user's attention. The list is
-/// computed for each request from what the caller may currently read. Only the "seen" marks are
-/// stored, and they contain no paths. Thread-safe.
+/// Implements [AttentionOperations], the list of items that need a user's attention: analysed
+/// recordings with findings, and the user's own blocked rules, failed jobs, shares and upload
+/// links. The list is computed for each request from what the caller may currently read. Only the
+/// "seen" marks are stored, and they contain no paths. Thread-safe.
 public record AttentionList(
     Records records,
     UnreviewedAnalyses findings,
@@ -117,6 +118,8 @@ public record AttentionList(
     }
   }
 
+  /// Adds or removes the caller's personal "seen" marks, and audits each change.
+  ///
   /// @param subjects descriptions for the audit log, by item id
   private SeenItems store(Caller caller, Map<String, String> subjects, boolean undo) {
     Optional<Row<SeenItems>> row = records.get(KIND, caller.id());

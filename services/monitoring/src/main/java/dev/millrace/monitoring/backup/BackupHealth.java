@@ -17,8 +17,10 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/// Reports backup problems for `health` and for alerts. A failed or overdue backup makes the store
-/// unhealthy only if backups are scheduled. Thread-safe.
+/// Reports backup problems for the `health` command and for alerts. A failed or overdue backup
+/// makes the store unhealthy only if backups are scheduled; otherwise it is reported as a reminder.
+/// A backup target may consist of several disks that are plugged in by turns, and each disk is
+/// checked separately. Thread-safe.
 public final class BackupHealth {
 
   /// The age at which a backup counts as overdue if there is no schedule, or if its disk is one of

@@ -25,13 +25,14 @@ import java.util.function.UnaryOperator;
 /// Thread-safe.
 public final class BackupRecords {
 
-  /// A backup target, keyed by its address.
+  /// A backup target (the destination of backups), keyed by its address.
   ///
-  /// @param owner the owner that the target's marker must name; empty in a restored store until it
-  ///   takes over the target
+  /// @param sealed the target's address and its encrypted secrets
+  /// @param owner the owner that the marker stored in the target must list; empty in a restored
+  ///   store until it takes over the target
   /// @param attemptMillis when the last backup to this target started
   /// @param cleanMillis the target holds no data that was deleted before this time
-  /// @param errorInfo the code and details of `failure`, from feature format 13 on
+  /// @param errorInfo the code and details of `failure`, stored from data format 13 on
   public record StoredTarget(
       SealedTarget sealed,
       String owner,
@@ -107,7 +108,7 @@ public final class BackupRecords {
           .orElseGet(() -> failure.filter(why -> why.startsWith(BY_READER)).isPresent());
     }
 
-    /// Returns this target in a form that the active feature format can store.
+    /// Returns this target in a form that the store's current data format supports.
     public StoredTarget storableIn(Records records) {
       return withFailure(failure.map(text -> records.storable(new ErrorMessage(text, errorInfo))));
     }
@@ -160,10 +161,12 @@ public final class BackupRecords {
   /// @param attempt changes when the task is taken over
   public record RunningTask(BackupTask task, String node, String attempt) {}
 
-  /// The record of [GarbageHold].
+  /// The record of [GarbageHold], which suspends garbage collection while a backup reads a
+  /// snapshot.
   public record Hold(String task) {}
 
-  /// The record of [StorePause], which describes the backup that this store was restored from.
+  /// The record of [StorePause], which keeps a restored store paused until an administrator
+  /// confirms the restore. It describes the backup that the store was restored from.
   ///
   /// @param nextVolume the first volume that still has to be filled from the backup; empty when all
   ///   are filled
@@ -176,7 +179,7 @@ public final class BackupRecords {
       long lastVolume,
       Optional<Long> unreadVolume) {}
 
-  /// The key used by kinds that have only one record.
+  /// The key for the kinds of record that exist only once per store, such as the schedule.
   public static final String ONLY = "store";
 
   /// A target receives all data, so restoring an earlier catalog must not bring back a target that

@@ -17,8 +17,10 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
-/// The catalog records for the disks of backup targets. A target's record summarises its disks'
-/// records, and is updated together with them. Thread-safe.
+/// Reads and updates the catalog records of backup disks. A backup *target* is the path or S3
+/// address to which backups are written, and it has several disks if they are mounted there in
+/// rotation. The target's record summarises its disks' records, and is updated together with them.
+/// Thread-safe.
 public final class DiskRecords {
 
   /// The key is the name of the disk, a space, and the address of the target.
@@ -47,8 +49,8 @@ public final class DiskRecords {
     return disk.name() + " " + disk.target();
   }
 
-  /// Returns a target's disks, ordered by name. The list is empty if no task has accessed the
-  /// target since 0.3.0.
+  /// Returns a target's disks, ordered by name. The list is empty if no backup task has accessed
+  /// the target since release 0.3.0.
   public List<StoredDisk> of(String address) {
     return records.all(KIND, "").stream()
         .map(Row::value)
@@ -56,7 +58,8 @@ public final class DiskRecords {
         .toList();
   }
 
-  /// Returns the names of a target's disks to which some erasure hasn't been applied yet.
+  /// Returns the names of a target's disks that may still hold files that have been erased from the
+  /// store.
   public List<String> unerased(String address) {
     ErasedList erased = ErasedList.read(records.versions().catalog());
     return of(address).stream()
@@ -91,7 +94,7 @@ public final class DiskRecords {
                     disks.isEmpty() ? target.lastGoodMillis() : Optional.empty()));
   }
 
-  /// Changes a disk, unless its target was removed.
+  /// Applies a change to a disk's record. Does nothing if the target has been removed.
   public void update(String address, String name, UnaryOperator<StoredDisk> change) {
     replace(address, name, disk -> Optional.of(change.apply(disk)));
   }

@@ -4,13 +4,13 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/// The ids of the snapshots that the store knows about on one backup disk. Each list is ordered
-/// oldest first. Pure.
+/// The ids of the backup snapshots that the store knows about on one backup disk, grouped by state.
+/// Each list is ordered oldest first. Immutable.
 ///
 /// @param expected the snapshots that should exist
 /// @param unsettled the snapshots whose writing or deletion has started but isn't confirmed
-/// @param missing the expected snapshots that the last task didn't find
-/// @param damaged the snapshots in which the last task found parts missing
+/// @param missing the expected snapshots that the last backup task didn't find
+/// @param damaged the snapshots in which the last backup task found parts missing
 /// @param held the snapshots written by another store. They may contain files that this store never
 ///   had, so they are never pruned
 public record SnapshotIds(
@@ -41,6 +41,10 @@ public record SnapshotIds(
 
   /// Returns the state after the disk has been inspected. A snapshot that was read is expected from
   /// then on.
+  ///
+  /// @param listed the snapshots that appear in the disk's listing
+  /// @param read the snapshots that were read
+  /// @param foundDamaged the snapshots with missing parts
   public SnapshotIds finding(List<String> listed, List<String> read, List<String> foundDamaged) {
     return new SnapshotIds(
         plus(expected, read),

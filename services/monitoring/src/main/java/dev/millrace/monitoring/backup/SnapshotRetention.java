@@ -80,8 +80,9 @@ public record SnapshotRetention(Map<ChronoUnit, Integer> counts) {
     return kept;
   }
 
-  /// Applies the policy so that a snapshot dated in the future by a wrong clock displaces no other
-  /// snapshot.
+  /// Returns the ids of the snapshots to keep, allowing for a clock that may be wrong. The policy
+  /// is applied both with and without the snapshots that are dated in the future, so that such a
+  /// snapshot never displaces another one.
   ///
   /// @param earliestMillis a lower bound for the true time
   public Set<String> kept(

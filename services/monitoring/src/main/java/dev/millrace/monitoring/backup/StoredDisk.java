@@ -4,16 +4,18 @@ import dev.millrace.content.erased.ErasedList;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/// The store's record of one disk of a backup target. An S3 bucket counts as one disk. A target has
-/// several disks if they are mounted at its path in rotation.
+/// The store's record of one disk of a backup target (a backup destination). An S3 bucket counts as
+/// one disk. A target has several disks if they are mounted at its path in rotation.
 ///
 /// @param lastGoodMillis the time of the newest complete snapshot
-/// @param cleanMillis the disk holds no data that was deleted before this time
+/// @param cleanMillis a time such that the disk holds no data that was deleted from the store
+///   before it
+/// @param readBack the progress of the disk's scheduled verification
 /// @param earlierKey whether a replaced recovery key may still decrypt the disk
 /// @param erasures the [ErasedList#fingerprint] of the erasures applied to the disk; empty before
-///   format 11
+///   storage format 11
 /// @param onStoreDisk whether the backup shared a disk with the store when it was last written;
-///   empty if unknown, and before format 12
+///   empty if unknown, and before storage format 12
 public record StoredDisk(
     String target,
     String name,

@@ -3,9 +3,10 @@ package dev.millrace.monitoring.backup;
 import java.time.Duration;
 import java.util.Optional;
 
-/// The progress of the scheduled verification of a backup disk. Each round reads all packs, slice
-/// by slice in order. It keeps pace with the clock, so a disk that was disconnected catches up.
-/// Pure.
+/// Tracks the progress of the scheduled verification of a backup disk. Backup data is stored in
+/// files called *packs*. These are divided into slices by id, and each backup reads the next few
+/// slices, so that one *round* reads every pack in 30 days. The number of slices due follows the
+/// clock, so a disk that was disconnected catches up. Immutable.
 ///
 /// @param beganMillis when the current round started
 /// @param slice the first slice that this round hasn't read

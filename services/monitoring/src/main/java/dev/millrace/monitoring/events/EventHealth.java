@@ -14,7 +14,8 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Reports the state of event delivery for `events`, `health` and alerts. Thread-safe.
+/// Reports how far the delivery of S3 event notifications to each webhook (event target) is behind,
+/// and whether events were lost. The `events` and `health` commands and alerts use it. Thread-safe.
 public record EventHealth(Catalog catalog) {
   static final String NO_TARGET = "the target has no address";
 

@@ -22,8 +22,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 
-/// Formats a change as an S3 event, in either version 2.1 of the AWS structure or MinIO's
-/// structure. Pure.
+/// Formats an entry of a bucket's change feed as an S3 event, in either version 2.1 of the AWS
+/// structure or MinIO's structure. The methods have no side effects.
 final class EventJson {
   private static final Pattern FIRST_LETTER = Pattern.compile("(?<=^|-)[a-z]");
 
@@ -84,8 +84,8 @@ final class EventJson {
         .replaceAll(it -> it.group().toUpperCase(Locale.ROOT));
   }
 
-  /// Writes an event for a watch. MinIO clients expect the event name with its `s3:` prefix, and
-  /// the key without URL encoding.
+  /// Writes an event for a client that is watching the bucket. MinIO clients expect the event name
+  /// with its `s3:` prefix, and the key without URL encoding.
   static Bytes forWatch(BucketName bucket, FeedEntry entry) {
     return json(
         Map.of(

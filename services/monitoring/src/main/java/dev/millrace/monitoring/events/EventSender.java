@@ -29,8 +29,9 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Posts each subscription's events to its webhook, one at a time. The cursor is committed after
-/// every event, so a sender that takes over repeats at most the last one. Thread-safe.
+/// Posts S3 event notifications to webhooks, one at a time. A `Subscription` links one bucket to
+/// one webhook, and has a cursor in the bucket's change feed. The cursor is committed after every
+/// event, so a sender that takes over repeats at most the last event. Thread-safe.
 public final class EventSender {
   private static final Logger LOG = LoggerFactory.getLogger(EventSender.class);
   private static final Duration RETRY_PAUSE = Duration.ofSeconds(4);

@@ -14,8 +14,9 @@ import dev.millrace.records.feed.Feed;
 import java.time.Duration;
 import java.util.List;
 
-/// Follows a bucket's change feed for one connection. Its cursor has an expiry time, in case the
-/// gateway is killed. Not thread-safe.
+/// Follows a bucket's change feed for one connected client. The cursor stored in the catalog
+/// expires unless it is renewed, so it doesn't stay behind if the gateway is killed. Not
+/// thread-safe.
 final class FeedWatch implements BucketEvents.Watch {
   private static final Duration PAUSE = Duration.ofMillis(200);
   private static final Duration RENEWAL = Duration.ofMinutes(1);

@@ -25,9 +25,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/// Stores the notification settings of buckets as [Subscription]s, and opens watches. Thread-safe.
+/// Stores the event notification settings of buckets, as one [Subscription] per bucket and webhook.
+/// It also opens watches, which stream a bucket's events to a connected client. Thread-safe.
 public final class StoredBucketEvents implements BucketEvents {
-  /// Each subscription or watch costs about five catalog reads per second.
+  /// Subscriptions and watches are limited because each costs about five catalog reads per second.
   private static final int MAX_SUBSCRIPTIONS = 500;
 
   private static final int MAX_WATCHES = 128;

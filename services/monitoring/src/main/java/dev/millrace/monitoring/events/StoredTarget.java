@@ -18,12 +18,15 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// A webhook that an administrator has registered, keyed by its name. It receives file names, so a
-/// restore must not bring back a target that was removed.
+/// An event target: a webhook that an administrator has registered to receive S3 event
+/// notifications. The record is keyed by the target's name. The webhook receives file names, so
+/// restoring a backup must not bring back a target that was removed.
 ///
 /// @param server the part of the URL that isn't secret
-/// @param formByArn whether a MinIO ARN selects MinIO's event format. Empty for targets from
-///   release 0.3, whose receivers always get the AWS format
+/// @param url the full URL, encrypted
+/// @param authorization the value of the `Authorization` header, encrypted
+/// @param formByArn whether events are sent in MinIO's format when the bucket refers to this target
+///   by a MinIO ARN. Empty for targets from release 0.3, whose receivers always get the AWS format
 record StoredTarget(
     String server,
     EncryptedSecret url,

@@ -10,11 +10,12 @@ import dev.millrace.records.feed.Feed;
 import java.util.List;
 import java.util.Optional;
 
-/// The notifications that one bucket sends to one target. A subscription has its own cursor in the
-/// change feed. It is keyed by `BUCKET ID/TARGET`, so a later bucket with the same name doesn't
-/// inherit it.
+/// The S3 event notifications that one bucket sends to one target (webhook). A subscription has its
+/// own cursor in the change feed, which is a bounded log of file changes. It is keyed by `BUCKET
+/// ID/TARGET`, so a later bucket with the same name doesn't inherit it.
 ///
-/// @param lost the number of changes dropped from the full feed whose loss hasn't been acknowledged
+/// @param lost the number of changes that were dropped unsent because the feed was full, since an
+///   administrator last acknowledged the loss
 /// @param failure the error from the last delivery attempt
 record Subscription(
     BucketName bucket,

@@ -30,7 +30,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Implements the operations that manage event targets. Thread-safe.
+/// Handles the operations with which administrators add, list, test and remove event targets, which
+/// are webhooks that receive S3 event notifications. It also lets them acknowledge events that were
+/// lost. Thread-safe.
 public final class TargetAdmin {
   private static final int MAX_TARGETS = 100;
   private static final int SECRET_CHARACTERS = 4096;

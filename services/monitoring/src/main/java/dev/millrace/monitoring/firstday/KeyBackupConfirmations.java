@@ -15,9 +15,15 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/// Records which master key an administrator has confirmed making a copy of. Thread-safe.
+/// Stores an administrator's confirmation that they have made a copy of the master key, which is
+/// one of the first setup steps. The confirmation applies to one key, so it no longer counts once
+/// the key is rotated. Thread-safe.
 public record KeyBackupConfirmations(
     Records records, MasterKeys keys, Audit audit, Supplier<Optional<String>> publicUrl) {
+  /// The stored confirmation.
+  ///
+  /// @param keyNumber the master key that was copied
+  /// @param hidden whether the administrator chose to hide the list of setup steps
   record Confirmed(int keyNumber, boolean hidden) {}
 
   static final Kind<Confirmed> KIND =

@@ -8,11 +8,18 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/// A watcher's latest check-in, stored under `ACCOUNT/ID`. All times are on the server's clock.
+/// The latest status report (*check-in*) of a watcher, which is a `sync --watch` command that
+/// uploads a folder from another PC. It is stored under `ACCOUNT/ID`. All times are on the server's
+/// clock.
 ///
 /// @param account the id of the owner's account
-/// @param credential absent if the watcher uses the home's token
+/// @param credential the watcher's token; empty if it uses the administrator token from the node's
+///   data directory
+/// @param seenMillis when the check-in arrived
+/// @param waiting a file that is waiting to be uploaded
 /// @param problemsSinceMillis the first of the consecutive check-ins that reported a problem
+/// @param maxSilenceMillis how long the watcher may go without checking in before an alert is
+///   raised
 /// @param exited whether the command has reported that it was exiting
 record StoredWatcher(
     Source source,
@@ -34,7 +41,7 @@ record StoredWatcher(
   /// confirms it.
   private static final Duration STUCK_AFTER = Duration.ofMinutes(4);
 
-  /// Two missed check-ins.
+  /// A watcher counts as offline after missing two check-ins.
   private static final Duration OFFLINE_AFTER = Duration.ofMinutes(12);
 
   /// Identifies a watcher by the folder that it uploads and the destination.

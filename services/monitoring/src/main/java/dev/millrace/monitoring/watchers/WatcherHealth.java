@@ -23,11 +23,15 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/// Works out which watchers need attention, for lists, `health` and alerts. Thread-safe.
+/// Works out which watchers need attention, for the watcher list, `millrace health` and alerts. A
+/// *watcher* is a `sync --watch` command that uploads a folder from another PC and checks in
+/// regularly. It needs attention if its token is expiring or invalid, if it has stopped checking
+/// in, or if it keeps reporting problems. Thread-safe.
 public record WatcherHealth(Records records, Clock clock) {
   private static final Duration EXPIRY_WARNING = Duration.ofDays(7);
 
-  /// A short-lived token gets its warning only in the last quarter of its life.
+  /// A short-lived token gets its warning only in the last quarter of its life: a 12-day token, for
+  /// example, 3 days before it expires.
   private static final int LIFETIME_PER_WARNING = 4;
 
   /// A network outage can silence every watcher at once. Further alerts are combined into one.
@@ -35,7 +39,10 @@ public record WatcherHealth(Records records, Clock clock) {
 
   private static final String ALERT_PREFIX = "watcher/";
 
-  /// @param what completes a sentence that begins with the watcher's name. It names no file
+  /// One problem with a watcher.
+  ///
+  /// @param what completes a sentence that begins with the watcher's name, such as "is stuck". It
+  ///   contains no file names
   private record Finding(WatcherState state, String what, String remedy) {}
 
   /// @param findings the most serious first
@@ -70,10 +77,11 @@ public record WatcherHealth(Records records, Clock clock) {
     return problems;
   }
 
-  /// Returns the current alerts by key. They name no file or folder, because they leave the store.
+  /// Returns the current alerts by key. They contain no file or folder names, because they are sent
+  /// to external services.
   ///
-  /// @param told the alerts that have been sent. They take precedence over new ones, so that the
-  ///   limit never makes one look resolved
+  /// @param told the alerts that have already been sent. If there are more than `MAX_ALERTS`, these
+  ///   are kept first, so that none falsely appears resolved
   public Map<String, String> alerts(Map<String, String> told) {
     try {
       return currentAlerts(told);
@@ -92,7 +100,7 @@ public record WatcherHealth(Records records, Clock clock) {
       StoredWatcher watcher = assessment.watcher();
       for (Finding finding : assessment.findings()) {
         all.put(key(watcher, finding.state()), name(watcher) + " " + finding.what());
-        // The warning about a token is not resolved by the token's expiry.
+        // When the token expires, keep the earlier warning, so that it isn't reported as resolved.
         String warning = key(watcher, WatcherState.TOKEN_EXPIRING);
         if (finding.state() == WatcherState.TOKEN_EXPIRED && told.containsKey(warning)) {
           all.put(warning, told.get(warning));

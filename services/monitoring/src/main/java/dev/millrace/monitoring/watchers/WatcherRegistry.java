@@ -26,8 +26,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/// Handles the operations on watchers. Users see and remove the watchers of their own account, and
-/// administrators all of them. Thread-safe. See decision 244.
+/// Records the check-ins (status reports) of watchers, and lists and removes watchers. A *watcher*
+/// is a `sync --watch` command that uploads a folder from another PC. Users see and remove the
+/// watchers of their own account, and administrators all of them. Thread-safe. See decision 244.
 public record WatcherRegistry(
     Records records, PermissionCheck rights, Accounts accounts, Audit audit, Clock clock) {
   private static final int MAX_WATCHERS = 1000;
@@ -59,7 +60,8 @@ public record WatcherRegistry(
     Source source = source(caller, report);
     String key = caller.id() + "/" + source.id();
     Optional<Row<StoredWatcher>> row = records.get(StoredWatcher.KIND, key);
-    // A known watcher whose account has lost its permission must still be able to say so.
+    // A new watcher needs write permission. A known one needs only a token whose scope covers the
+    // destination, so that it can still report that its account has lost the permission.
     if (row.isEmpty()
         || caller.limit().stream()
             .anyMatch(limit -> !limit.allows(Right.WRITE, report.bucket(), report.prefix()))) {
@@ -152,7 +154,8 @@ public record WatcherRegistry(
     return Text.printable(text, MAX_TEXT_CHARACTERS);
   }
 
-  /// A running watcher may always report its exit, because it can't try again later.
+  /// Rejects a check-in that follows the previous one too closely. A running watcher may always
+  /// report its exit, because it can't try again later.
   private static void checkRate(StoredWatcher before, StoredWatcher next) {
     if (Math.abs(next.seenMillis() - before.seenMillis()) < MIN_CHECK_IN_INTERVAL.toMillis()
         && (before.exited() || !next.exited())) {

@@ -38,11 +38,11 @@ import org.jspecify.annotations.Nullable;
 public final class Audit implements AutoCloseable {
 
   /// How many entries are buffered while the catalog is unavailable. Further entries are only
-  /// counted.
+  /// counted as lost.
   private static final int WAITING_ENTRIES = 50_000;
 
-  /// The number of characters of text at which a record is full. A character takes at most six
-  /// bytes in JSON.
+  /// The number of characters at which a batch is full, so that it fits into one catalog record. A
+  /// character takes at most six bytes in JSON.
   private static final int BATCH_CHARS = 8_000;
 
   /// An entry's overhead for field names, time and count, in units of six-byte characters.
@@ -63,6 +63,8 @@ public final class Audit implements AutoCloseable {
 
   private static final int HOURLY_ACTS = 1_000;
 
+  /// A buffered entry. Identical events from the same caller are merged, and `count` says how many
+  /// there were.
   private record RepeatedAction(Action action, long firstMillis, int count) {}
 
   private final Records records;
@@ -72,7 +74,7 @@ public final class Audit implements AutoCloseable {
   private final Wakeup added = new Wakeup();
   private final ReentrantLock writing = new ReentrantLock();
 
-  /// The hour in which [#recordHourly] last recorded each act.
+  /// The hour in which [#recordHourly] last recorded each combination of user, address and event.
   private final LruMap<Action, Long> recordedHours = new LruMap<>(HOURLY_ACTS);
 
   @GuardedBy("this")
@@ -90,8 +92,8 @@ public final class Audit implements AutoCloseable {
   @GuardedBy("this")
   private boolean closed;
 
-  /// Creates a log writer that lives for only one command or step, and whose background task no
-  /// node lists.
+  /// Creates a log writer for temporary use, such as by one command. Its background task doesn't
+  /// appear in any node's list.
   public static Audit shortLived(Records records, Clock clock, IdSource ids) {
     return new Audit(records, new Duties(clock), ids); // house: its close writes what is left
   }
@@ -198,7 +200,7 @@ public final class Audit implements AutoCloseable {
     return entries;
   }
 
-  /// Removes the entries of one command from `entries`, and writes them.
+  /// Removes as many entries from `entries` as fit into one catalog command, and writes them.
   private void write(Deque<RepeatedAction> entries) {
     List<RepeatedAction> taken = new ArrayList<>();
     List<RecordChange> batches = new ArrayList<>();
@@ -226,7 +228,8 @@ public final class Audit implements AutoCloseable {
     }
   }
 
-  /// Writes a [Batch] without Jackson's mapper, whose loading would double the time of a command.
+  /// Encodes a [Batch] as JSON without Jackson's mapper, whose loading would double the running
+  /// time of a short command.
   private RecordChange batch(List<RepeatedAction> entries) {
     long newest = entries.stream().mapToLong(RepeatedAction::firstMillis).max().orElseThrow();
     Id128 id = ids.timeOrdered();

@@ -21,13 +21,16 @@ import org.slf4j.LoggerFactory;
 /// number of processes can therefore run it concurrently, and every catalog checkpoint contains a
 /// consistent chain. Thread-safe. See decision 104.
 public final class AuditChain {
-  /// This many of the largest batches fit into one command.
+  /// The number of batches handled per catalog command. This many fit even if all have the maximum
+  /// size.
   static final int STEP_BATCHES = 25;
 
   /// The two ends of the chain, stored under the empty key.
   ///
   /// @param deleted the number of the newest block that was deleted
+  /// @param last the number of the newest block
   /// @param hash the hash of block `last`
+  /// @param newestMillis the latest time of any entry in the chain
   record Ends(long deleted, long last, String hash, long newestMillis) {
     static final Ends EMPTY = new Ends(0, 0, "", 0);
   }

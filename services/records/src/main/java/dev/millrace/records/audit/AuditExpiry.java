@@ -20,7 +20,7 @@ import java.util.Optional;
 
 /// Deletes old audit log entries, on request or according to the retention rule. Thread-safe.
 public final class AuditExpiry {
-  /// The rule is stored under the empty key.
+  /// The kind of the retention rule, which is a single record stored under the empty key.
   static final Kind<AuditRule> RULE =
       new Kind<>("audit-rule", AuditRule.class, Kind.Access.NONE).since(FeatureFormat.INDEXES);
 
@@ -46,7 +46,8 @@ public final class AuditExpiry {
     handlers.add(AuditOperations.SET_AUDIT_RULE, this::setRule);
   }
 
-  /// Extends the chain, and applies the rule.
+  /// Adds any new entries to the hash chain, and deletes those that are older than the retention
+  /// rule allows.
   public Pruned step() {
     var _ = chain.tryToExtend();
     return rule()

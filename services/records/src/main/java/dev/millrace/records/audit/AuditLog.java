@@ -8,8 +8,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Reads the audit log in pages, newest first: first any batches that couldn't be added to the
-/// chain, and then the chain. Thread-safe.
+/// Reads the audit log in pages, newest first. New entries are written in batches, which are later
+/// moved into a hash chain of blocks. This class returns any batches that couldn't be moved, and
+/// then the chain. Thread-safe.
 final class AuditLog {
   /// The prefix of cursors that point into the chain. All other cursors are batch keys.
   private static final String IN_CHAIN = "block-";
@@ -29,13 +30,13 @@ final class AuditLog {
     this.audit = audit;
   }
 
-  /// The cursor before the newest entry.
+  /// Flushes buffered entries, and returns the cursor from which to read the newest entry.
   String start() {
     audit.flush();
     return new AuditChain(records).tryToExtend() ? IN_CHAIN : "";
   }
 
-  /// The next parts. Empty at the end of the log.
+  /// Returns the next, older parts after a cursor, or an empty list at the end of the log.
   List<Part> after(String cursor) {
     if (cursor.startsWith(IN_CHAIN)) {
       return rows(Block.KIND, cursor.substring(IN_CHAIN.length()))

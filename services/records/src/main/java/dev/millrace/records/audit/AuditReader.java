@@ -25,7 +25,8 @@ public final class AuditReader {
   private final Audit audit;
   private final AuditLog log;
 
-  /// The trace of the last search, which its further pages use.
+  /// The `FileAuditFilter` of the last search by file, which is cached for that search's further
+  /// pages.
   private volatile Optional<FileAuditFilter> lastTrace = Optional.empty();
 
   public AuditReader(Records records, Audit audit) {

@@ -23,8 +23,8 @@ record Block(String previous, long newestMillis, List<AuditEntry> entries) {
     return Text.hex(Long.MAX_VALUE - number);
   }
 
-  /// The SHA-256 of all fields in their order, each as its length in UTF-16 units, `:` and its
-  /// text. It does not depend on how JSON is written, and must never change.
+  /// Returns the SHA-256 of all fields in order, each encoded as its length in UTF-16 units, `:`
+  /// and its text. This encoding does not depend on how JSON is written, and must never change.
   String hash() {
     var text = new StringBuilder();
     append(text, previous, newestMillis);

@@ -15,7 +15,10 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// One verification of the hash chain, from the newest block to the oldest. Not thread-safe.
+/// One verification of the audit log's hash chain, from the newest block to the oldest. It reports
+/// the problems found, what the check can't prove, and the *head*: the newest block's number and
+/// hash. A user can save the head, so that a later verification can detect that the chain was
+/// rewritten. Not thread-safe.
 final class ChainCheck {
   private static final int MAX_PROBLEMS = 100;
   private static final Pattern HEAD = Pattern.compile("(\\d{1,18}):([0-9a-f]{64})|0:");

@@ -54,7 +54,7 @@ public record Event(
         Optional.empty());
   }
 
-  /// An earlier version was made current, as the new version `made`.
+  /// Returns the event for restoring an earlier version, which creates the new version `made`.
   public static Event restore(ObjectRef earlier, ObjectRef made) {
     return new Event(
         "restore",
@@ -64,7 +64,7 @@ public record Event(
         Optional.empty());
   }
 
-  /// A file or a folder began to move with its history.
+  /// Returns the event for starting to move a file or folder together with its version history.
   public static Event move(KeyScope from, KeyScope to) {
     return new Event(
         MOVE,

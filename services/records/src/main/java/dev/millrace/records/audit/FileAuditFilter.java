@@ -56,7 +56,8 @@ final class FileAuditFilter {
 
   /// A period during which another name held the traced data.
   ///
-  /// @param version the version that held it, or empty for any
+  /// @param via how that name relates to the traced file, such as "a copy"
+  /// @param version the version that held the data, or empty for any
   private record Alias(String via, long fromMillis, long toMillis, Optional<String> version) {
     boolean covers(Name name, long millis) {
       return (version.isPresent() && name.version.isPresent())
@@ -120,7 +121,7 @@ final class FileAuditFilter {
     return auditFilter;
   }
 
-  /// The copies and jobs, newest first.
+  /// Returns the entries for copies and jobs, newest first.
   private static List<AuditEntry> entries(List<AuditLog.Part> parts) {
     return parts.stream()
         .flatMap(part -> part.entries().stream())
@@ -193,8 +194,8 @@ final class FileAuditFilter {
     otherNames.followOutput(name.path, JobId.parse(job), alias.via);
   }
 
-  /// Records that every folder above an analysis result exposes its figures, through the list of
-  /// analyses and the folder's summaries.
+  /// Records that every folder above the result of a medical recording's analysis reveals its
+  /// statistics, through the list of analyses and the folder's summary files.
   private void noteFigures(String result, long millis) {
     withFolders(result).forEach(path -> analysed.merge(path + "/", millis, Math::min));
   }
@@ -205,7 +206,7 @@ final class FileAuditFilter {
         .map(_ -> "the figures of a folder with its analysis");
   }
 
-  /// A name, and the folders above it without their final `/`.
+  /// Returns a name and the folders above it, without their final `/`.
   private static Stream<String> withFolders(String name) {
     return Stream.iterate(
         name, it -> !it.isEmpty(), it -> it.substring(0, Math.max(0, it.lastIndexOf('/'))));

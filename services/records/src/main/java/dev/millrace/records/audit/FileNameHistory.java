@@ -19,10 +19,14 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/// Finds files' earlier and later names, from the catalog's records of moves that took a file's
-/// whole history. Not thread-safe.
+/// Finds the earlier and later names of files, for an audit log search. It follows the catalog's
+/// move records (`MoveRecord`), using only moves that took a file's whole version history along.
+/// Each name that it finds is reported with the period during which the file had it. Not
+/// thread-safe.
 final class FileNameHistory {
-  /// A name that a file had for a time.
+  /// A name that a file had during a period.
+  ///
+  /// @param via how the name relates to the traced file, such as "an earlier name"
   record Span(String path, String via, long fromMillis, long toMillis) {}
 
   private final Catalog catalog;
@@ -42,7 +46,7 @@ final class FileNameHistory {
             .isEmpty();
   }
 
-  /// Finds the earlier and the later names of all files that ever had a name, or were in a folder.
+  /// Finds the earlier and later names of every file that was ever stored at `path` or under it.
   ///
   /// @param path `BUCKET/KEY` or `BUCKET/PREFIX/`
   void follow(String path) {
@@ -53,7 +57,7 @@ final class FileNameHistory {
         });
   }
 
-  /// Finds the later names of the file that got a name at this time.
+  /// Finds the later names of the file that was stored at `path` at time `millis`.
   void followForward(String path, long millis, String via) {
     scope(path)
         .flatMap(name -> movesFrom(name).filter(it -> it.timeMillis() >= millis).findFirst())
@@ -72,7 +76,7 @@ final class FileNameHistory {
         .forEach(move -> followForward(move, via));
   }
 
-  /// Finds the earlier names of the file that had a name at this time.
+  /// Finds the earlier names of the file that was at `path` at time `millis`.
   void followBack(String path, long millis) {
     scope(path)
         .flatMap(name ->
@@ -84,7 +88,8 @@ final class FileNameHistory {
     for (var moves = new ArrayDeque<>(List.of(last)); !moves.isEmpty(); ) {
       MoveRecord move = moves.pop();
       if (followedBack.add(move)) {
-        // Until then the name belonged to another file.
+        // If a file was moved away from this name earlier, the name belonged to that file until
+        // then.
         Optional<MoveRecord> freed =
             movesFrom(move.from())
                 .filter(it -> it.sequence() < move.sequence() && !sameCommit(it, move))

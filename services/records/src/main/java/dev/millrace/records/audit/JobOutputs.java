@@ -11,13 +11,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/// Determines which of a job's outputs derive from certain inputs. The audit log doesn't record
-/// this, so it asks the catalog. If the job's record has been deleted, the result is unknown. Not
-/// thread-safe.
+/// Determines which of a job's outputs derive from certain inputs, for searches of the audit log.
+/// The log doesn't record this, so this class asks the catalog. If the job's record has been
+/// deleted, the result is unknown. Not thread-safe.
 final class JobOutputs {
   private final UncheckedVersionLookup versions;
 
-  // Cache the last spec, because a job's entries are consecutive.
+  // Cache the last job's specification, because a job's audit entries are consecutive.
   private Optional<JobId> last = Optional.empty();
   private Optional<JobSpec> lastSpec = Optional.empty();
 
@@ -26,9 +26,9 @@ final class JobOutputs {
   }
 
   /// Returns the paths of the outputs that derive from these inputs, relative to the job's output.
-  /// Empty if any output may derive from them.
+  /// Returns empty if any output may derive from them.
   ///
-  /// @param inputs in the form that the log uses
+  /// @param inputs the input versions, written as they are in the audit log
   Optional<List<String>> of(JobId job, Set<String> inputs) {
     return spec(job)
         .filter(spec -> spec.program().settings().each())

@@ -100,7 +100,7 @@ public final class Feed {
     stopIfUnused();
   }
 
-  /// The change that removes a cursor. Call [#stopIfUnused] after its commit.
+  /// Returns the change that removes a cursor. Call [#stopIfUnused] after committing it.
   public RecordChange cancellation(String subscriber) {
     return CURSORS.delete(key(subscriber));
   }
@@ -155,12 +155,13 @@ public final class Feed {
   }
 
   /// Whether a batch lacks entries because the feed was full. Otherwise the missed entries are
-  /// older than the subscription, and were trimmed while that was being committed.
+  /// older than the subscription, and were trimmed while the subscription was being committed.
   public boolean overflowed(long after, Batch batch) {
     return batch.missed() > 0 && head() - after > FeedEntry.CAPACITY;
   }
 
-  /// The change that moves a cursor, unless another process has moved or removed it.
+  /// Returns the change that moves a cursor. It fails if another process has moved or removed the
+  /// cursor.
   public static RecordChange advance(Row<Long> cursor, long position) {
     return CURSORS
         .put(cursor.key(), new Cursor(position, Optional.empty()))

@@ -10,9 +10,10 @@ import dev.millrace.model.catalog.FeedOrigin;
 import dev.millrace.net.Catalog;
 import dev.millrace.net.ExpiringCache;
 
-/// A catalog wrapper that attaches the current [FeedOrigin] to commands while any bucket has a
-/// feed. It notices the first feed immediately if the feed is created through this wrapper, and
-/// otherwise within a second. Thread-safe.
+/// A catalog wrapper that records who makes each change, for the buckets' change feeds ([Feed]). It
+/// attaches the current [FeedOrigin] to commands while any bucket has a feed. It notices the first
+/// feed immediately if the feed is created through this wrapper, and otherwise within a second.
+/// Thread-safe.
 public final class OriginCatalog implements Catalog {
   private final Catalog catalog;
   private final ExpiringCache<Catalog, Boolean> anyFeed;

@@ -8,12 +8,14 @@ import dev.millrace.records.UncheckedVersionLookup;
 import java.util.List;
 import java.util.Optional;
 
-/// A move of files or folders, as its participants see it.
+/// A move (rename) of files or folders, as it is passed to each [MoveParticipant], which is a
+/// feature whose records refer to files by name.
 ///
 /// @param caller the user who requested it, with their current permissions
 /// @param leaveRights whether permissions stay with the old names
 /// @param skips whether a file stays in place if its new name is taken
-/// @param cutoff the cutoff of the confirmed preview, if there was one
+/// @param cutoff the point at which the user previewed the move, if they did. Files that changed
+///   after it are not moved
 public record Move(
     Caller caller,
     List<Renamed> renames,
@@ -53,7 +55,8 @@ public record Move(
     return versions.changedSince(from, cutoff) || versions.changedSince(to, cutoff);
   }
 
-  /// This move without the individually named files that have [#changed]. Their results stay too.
+  /// Returns this move without the individually named files that have [#changed]. Results derived
+  /// from those files stay too.
   public Move unchanged(UncheckedVersionLookup versions) {
     return new Move(
         caller,

@@ -6,10 +6,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/// The stored form of an account, keyed by its id. The fields from `fullName` on require format 9.
+/// The stored form of a user account, keyed by its id. The fields from `fullName` on require
+/// version 9 of the store's format.
 ///
 /// @param id 16 random hexadecimal digits
-/// @param external the link to a directory or provider identity, or empty for a local account
+/// @param external the link to an identity in an LDAP directory or at an OpenID provider, or empty
+///   for a local account
 record Account(
     String id,
     String name,

@@ -17,7 +17,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// The operations by which an administrator changes the [ExternalLink] of an existing account.
+/// The operations by which an administrator links an existing account to an LDAP or OpenID identity
+/// (an [ExternalLink]), or unlinks it.
 record AccountLinks(
     Accounts.Parts parts, AccountLookup accountLookup, Users users, StoredSettings settings) {
   void addTo(Handlers handlers) {

@@ -34,8 +34,9 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /// The entry point for accounts. It registers the account operations, and resolves tokens and
-/// access keys to callers. Each result is cached for a second, so a change made at any gateway
-/// takes effect here within that time. Thread-safe.
+/// access keys to *callers*, which are authenticated identities with their permissions. Each result
+/// is cached for a second, so a change made at any gateway takes effect here within that time.
+/// Thread-safe.
 public final class Accounts {
   /// The dependencies of the account classes.
   ///
@@ -344,7 +345,8 @@ public final class Accounts {
     return accountLookup.view(accountLookup.named(caller, name, "details").value());
   }
 
-  /// The lifetime of the caller's session or personal token. Empty for the home's token.
+  /// Returns the lifetime of the caller's session or personal token. Empty for the administrative
+  /// token in the node's data directory.
   public Optional<CredentialStatus.Lifetime> credentialLifetime(Caller caller) {
     return credentials.lifetime(caller);
   }

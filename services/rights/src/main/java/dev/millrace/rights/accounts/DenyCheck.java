@@ -7,8 +7,8 @@ import dev.millrace.client.access.Caller;
 import dev.millrace.client.s3.S3Action;
 import dev.millrace.model.KeyScope;
 
-/// Checks policies for actions that have no corresponding permission outside S3, such as tags and
-/// access to a shared file.
+/// Checks whether a policy's `Deny` statement forbids an action that has no corresponding Millrace
+/// permission outside S3, such as using tags or accessing a shared file.
 @FunctionalInterface
 public interface DenyCheck {
   /// Whether a `Deny` statement may forbid an action in a scope. Always false for administrators.

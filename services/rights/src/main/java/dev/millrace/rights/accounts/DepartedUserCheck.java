@@ -22,8 +22,8 @@ import org.slf4j.LoggerFactory;
 
 /// Suspends the accounts of people who have left the organization. Each LDAP account is looked up
 /// in the directory. OpenID accounts are checked through [RefreshTokens], and are also suspended
-/// after some days without a sign-in. While either check fails, an alert and the duty's state
-/// report it.
+/// after some days without a sign-in. While either check fails, an alert and the background task's
+/// status report it.
 ///
 /// A gateway runs the check when the previous one is old enough. Concurrent checks are harmless.
 public final class DepartedUserCheck {
@@ -32,8 +32,8 @@ public final class DepartedUserCheck {
   private static final int MAX_PROBLEMS = 10;
   private static final int PROBLEM_CHARS = 600;
 
-  /// If the directory rejects all users and there are at least this many, a wrong setting is the
-  /// more likely cause.
+  /// If the directory rejects all active users and there are at least this many, a wrong setting is
+  /// assumed and nobody is suspended.
   private static final int IMPLAUSIBLE_DEPARTURES = 3;
 
   /// The interval between provider checks. Each one also tests the client secret, which the
@@ -106,7 +106,7 @@ public final class DepartedUserCheck {
             .isEmpty()) {
       run(RefreshTokens.PAUSE);
     } else {
-      // The problem lasts until the next check, whichever process has found it.
+      // Keep reporting the last check's problem until the next check, whichever process found it.
       last.flatMap(it -> it.problems().stream().findFirst())
           .ifPresent(
               problem -> DutyRun.failed(new MillraceException(ErrorCode.CONFIGURATION, problem)));

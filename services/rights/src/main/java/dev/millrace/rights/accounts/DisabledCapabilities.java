@@ -18,8 +18,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// The capabilities that administrators have disabled, for one account or for everyone.
-/// Thread-safe.
+/// Stores which capabilities, such as creating buckets or granting public access, administrators
+/// have disabled for one account or for everyone. Thread-safe.
 public final class DisabledCapabilities {
   /// The disabled capabilities, keyed by account id or by [#ALL].
   record Stored(Set<Capability> capabilities) {
@@ -61,8 +61,8 @@ public final class DisabledCapabilities {
     return cache.get(ALL, this::read).contains(Capability.PUBLIC);
   }
 
-  /// Whether a capability is disabled for a caller. Only [#publicAccessOff] applies to
-  /// administrators.
+  /// Whether a capability is disabled for a caller. For administrators, only the store-wide ban on
+  /// public access applies (see [#publicAccessOff]).
   public boolean from(Caller caller, Capability capability) {
     return caller.administrator()
         ? capability == Capability.PUBLIC && publicAccessOff()

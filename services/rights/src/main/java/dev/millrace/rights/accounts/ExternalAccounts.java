@@ -20,15 +20,21 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
 
-/// Keeps accounts in sync with what an LDAP directory or OpenID provider reports about their users.
-/// It never enables an account, and never links an existing one. Thread-safe. See decision 105.
+/// Keeps Millrace accounts in sync with what an LDAP directory or OpenID provider reports about
+/// their users. An account is linked to an external identity by its issuer and *subject*, the
+/// provider's stable id for the user. The account is created at the first sign-in, and suspended
+/// when the user is no longer admitted.
+///
+/// This class never enables an account that an administrator has disabled, and never links an
+/// existing local account. Thread-safe. See decision 105.
 record ExternalAccounts(
     Accounts.Parts parts, AccountLookup accountLookup, Users users, Groups groups) {
   /// The author of these changes in the audit log.
   private static final Caller AUTHOR = SignIn.claimed("(directory)", "");
 
-  /// How often a user's confirmation time is updated. A program may present a token with every
-  /// request, which isn't worth a write each time.
+  /// The minimum interval between updates of the time at which a user was last confirmed by the
+  /// provider. A program may present a token with every request, which isn't worth a write each
+  /// time.
   private static final long CONFIRM_EVERY_MILLIS = Duration.ofMinutes(10).toMillis();
 
   /// Returns the account of a user who has just authenticated, and creates it on first use.
@@ -60,8 +66,8 @@ record ExternalAccounts(
             : "your entry in the directory is disabled or has expired");
   }
 
-  /// Returns the account of a person who has signed in at the provider, and makes it the first
-  /// time.
+  /// Returns the account of a person who has signed in at the OpenID provider, and creates it on
+  /// first use.
   Account admit(OpenIdPerson person, GroupRules rules, String address) {
     return admit(linked(person), rules, address);
   }
@@ -100,9 +106,10 @@ record ExternalAccounts(
         || (account.role() == Role.ADMINISTRATOR && !rules.administrators().isEmpty());
   }
 
-  /// Returns the person with the subject that their account is linked to. An account that is linked
-  /// to another of their subjects is relinked to the preferred one, unless that subject has an
-  /// account too. Nodes with older formats know only `sub`.
+  /// Returns the person with the subject that their account is linked to. A provider may identify
+  /// one person by several claims. An account that is linked to another of these is relinked to the
+  /// preferred one, unless that has an account too. Until the cluster has been upgraded, only `sub`
+  /// is used, because older nodes know no other.
   private ExternalPerson linked(OpenIdPerson shown) {
     ExternalPerson person = shown.person();
     if (shown.subjects().size() == 1 || !parts.records().inForce(FeatureFormat.MOVES)) {
@@ -183,7 +190,8 @@ record ExternalAccounts(
     }
   }
 
-  /// Updates the linked account, if there is one, with the person's names, role and groups.
+  /// Updates the linked account, if there is one, with the person's names, role and groups, or
+  /// suspends it if the group rules no longer admit the person.
   Optional<Account> follow(ExternalLink link, ExternalPerson person, GroupRules rules) {
     return follow(link, person, rules, true);
   }

@@ -9,10 +9,12 @@ import java.util.List;
 /// Links an account to an [ExternalPerson], which is an identity in an LDAP directory or at an
 /// OpenID provider.
 ///
+/// @param subject the issuer's stable id for the user
 /// @param groups the Millrace groups that the user has joined through a group mapping
 /// @param confirmedMillis when the user last signed in at the provider, or was rejected by it. For
 ///   a directory, when the link was created
-/// @param suspended whether the user has left. Unlike disabling, suspension is lifted automatically
+/// @param suspended whether the directory or provider no longer admits the user. Unlike disabling,
+///   suspension is lifted automatically
 record ExternalLink(
     String issuer, String subject, List<String> groups, long confirmedMillis, boolean suspended) {
   static ExternalLink to(String issuer, String subject, long nowMillis) {

@@ -24,8 +24,8 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Signs users in through an LDAP directory or an OpenID provider. No other user request waits for
-/// either service. Thread-safe.
+/// Signs users in through an LDAP directory or an OpenID provider. Only sign-ins contact these
+/// services, so other requests aren't delayed if they are slow. Thread-safe.
 final class ExternalSignIn {
   private static final Logger LOG = LoggerFactory.getLogger(ExternalSignIn.class);
   private static final int SEED_BYTES = 32;
@@ -109,8 +109,9 @@ final class ExternalSignIn {
             Optional<LdapDirectory.Found> found = ldap.byName(name).or(ofAccount);
             Optional<ExternalPerson> linked = found.flatMap(accounts::linked);
             if (found.isPresent() && linked.isEmpty()) {
-              // This throws while the directory hides the account's id attribute, so that nobody
-              // gets a second account.
+              // If the typed name belongs to a linked account, look that account up by its id. This
+              // throws while the directory hides the id attribute, so that nobody gets a second
+              // account.
               var _ = ofAccount.get();
             }
             // A directory accepts many spellings of a name, so failed attempts are counted per

@@ -107,7 +107,8 @@ public final class GrantMoves implements MoveParticipant {
         grants.stream().filter(it -> move.target(scope(it.grant())).isPresent()).toList());
   }
 
-  /// Returns the reason why a grant inside a source folder can't move with it, or empty if it can.
+  /// Returns the reason why a grant on a moved folder, or on something inside it, must stay at the
+  /// old path. Returns empty if the grant can move along.
   private Optional<String> blockingReason(Move move, Grant grant) {
     KeyScope to = move.target(scope(grant)).orElseThrow();
     if (move.leaveRights()) {
@@ -123,8 +124,8 @@ public final class GrantMoves implements MoveParticipant {
         : Optional.of("the destination already contains other files, or deleted ones");
   }
 
-  /// Reports the permissions that a user gains or loses through a move. Grants inside a source are
-  /// omitted, because each is reported as its own effect.
+  /// Reports the permissions that a user gains or loses through a move. Grants on or inside a moved
+  /// folder are omitted, because each is reported separately.
   private List<Effect> changesOfAccess(Move move, Caller person) {
     Set<Right> gained = EnumSet.noneOf(Right.class);
     Set<Right> lost = EnumSet.noneOf(Right.class);
@@ -163,7 +164,7 @@ public final class GrantMoves implements MoveParticipant {
     return effects;
   }
 
-  /// Whether files will arrive in a folder within the target.
+  /// Whether the move will put files into `inner`, a folder within the destination.
   private boolean reachesInto(Renamed rename, KeyScope inner) {
     return !versions.isVacant(inner.moved(rename.to(), rename.from()));
   }
@@ -175,8 +176,8 @@ public final class GrantMoves implements MoveParticipant {
         .collect(Collectors.toSet());
   }
 
-  /// Reports that a key or token stays limited to the old folder. Programs have that folder in
-  /// their own settings, so the limit must not change behind their backs.
+  /// Reports that an access key or token stays limited to the old folder. Programs that use it have
+  /// that folder in their own settings, so the limit must not change without their knowledge.
   private static Optional<Effect> ofLimit(Move move, String credential, Optional<KeyLimit> limit) {
     return limit
         .flatMap(it -> it.bucket().map(bucket -> new KeyScope(bucket, it.prefix())))

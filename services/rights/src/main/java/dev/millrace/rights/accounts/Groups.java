@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 
 /// The operations with which administrators manage groups.
 final class Groups {
-  /// The number of groups is limited because resolving a caller reads all of them.
+  /// The number of groups is limited because determining a user's permissions reads all of them.
   private static final int MAX_GROUPS = 1000;
 
   private static final int MAX_MEMBERS = 10_000;
@@ -69,7 +69,8 @@ final class Groups {
     });
   }
 
-  /// The change that stores a new group.
+  /// Returns the change that stores a new group. Throws if the name is taken or there are too many
+  /// groups.
   RecordChange creating(StoredGroup group) {
     String name = group.name();
     List<StoredGroup> groups = accountLookup.groups();

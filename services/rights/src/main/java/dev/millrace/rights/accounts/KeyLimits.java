@@ -40,8 +40,9 @@ record KeyLimits(Catalog catalog, Records records) {
     }
   }
 
-  /// Restricts an account's caller to a credential's limit and policy. With a limit, an
-  /// administrator is treated as an ordinary user.
+  /// Returns the `Caller` for a request made with a restricted key or token: the account's
+  /// permissions, narrowed by the credential's limit and policy. With a limit, an administrator is
+  /// treated as an ordinary user.
   Caller apply(Caller account, Optional<KeyLimit> limit, Optional<String> policy) {
     return new Caller(
         account.id(),

@@ -40,7 +40,8 @@ record LoginApprovals(Accounts.Parts parts, Credentials credentials, SignIn sign
   private static final int CODE_CHARS = 8;
   private static final int LABEL_CHARS = 60;
 
-  /// Unauthenticated clients can create requests, so the oldest is dropped beyond this number.
+  /// The maximum number of pending requests. Unauthenticated clients can create them, so the oldest
+  /// is dropped beyond this number.
   private static final int MAX_REQUESTS = 1000;
 
   private static final int MAX_OF_ADDRESS = 50;

@@ -233,8 +233,9 @@ record MinioUsers(
     return new Imported(Optional.of(parent.value().name()), differences);
   }
 
-  /// Finds the account of MinIO's root user by its key. The archive doesn't identify the root user,
-  /// and an unknown parent might also be a directory user.
+  /// Finds the account that corresponds to MinIO's root user: the administrator who has the access
+  /// key `name`. The export archive doesn't identify the root user, and a service account's unknown
+  /// parent could also be an LDAP user.
   private Row<Account> root(String name) {
     return keys.administratorWith(name)
         .orElseThrow(() ->

@@ -34,15 +34,15 @@ record NamedPolicies(Records records, AccountLookup accountLookup, Audit audit, 
   /// A policy, keyed by its name.
   ///
   /// @param document the original text
-  /// @param translated see [PolicyRules#fromMinio]
-  /// @param imported whether an import may replace it
+  /// @param translated the text that Millrace enforces (see [PolicyRules#fromMinio])
+  /// @param imported whether it came from an import, so that a later import may replace it
   record Definition(String document, String translated, boolean imported) {}
 
   static final Kind<Definition> KIND =
       new Kind<>("named-policy", Definition.class, Kind.Access.ACCOUNTS).since(FeatureFormat.MOVES);
 
-  /// The marker that an account or group stores, instead of its own copy of a policy, to refer to
-  /// the named policy.
+  /// The value that an account or group stores, in place of its own copy of a policy's text, to
+  /// refer to the named policy.
   private static final String BY_NAME = "";
 
   private static final String DENIES_ALL =
@@ -90,8 +90,8 @@ record NamedPolicies(Records records, AccountLookup accountLookup, Audit audit, 
     return new Definition(document, rules.fromMinio(document, _ -> {}), imported);
   }
 
-  /// Lists the policies and their holders. An imported account keeps its own copy of a policy,
-  /// which is listed separately if it differs.
+  /// Lists the policies, each with the accounts and groups to which it is attached. An imported
+  /// account keeps its own copy of a policy, which is listed separately if it differs.
   private List<NamedPolicy> list() {
     Map<String, Map<String, NamedPolicy>> byNameAndText = new TreeMap<>();
     Map<String, Definition> defined = new HashMap<>();
@@ -253,8 +253,8 @@ record NamedPolicies(Records records, AccountLookup accountLookup, Audit audit, 
     });
   }
 
-  /// Recovers a policy's definition from its holders, because release 0.3 stored policy texts only
-  /// with them.
+  /// Recovers a policy's definition from the accounts and groups to which it is attached, because
+  /// release 0.3 stored policy texts only with them.
   private Definition onlyText(String name) {
     List<NamedPolicy> found = named(name);
     if (found.size() > 1) {

@@ -89,7 +89,8 @@ public final class Passwords {
               .withParallelism(1)
               .withSalt(salt)
               .build());
-      // Keyboards differ in how they compose a letter with an accent.
+      // Normalize the password, because keyboards differ in how they compose a letter with an
+      // accent.
       generator.generateBytes(
           Normalizer.normalize(password, Normalizer.Form.NFKC).getBytes(UTF_8), hash);
     } finally {

@@ -5,7 +5,8 @@ import dev.millrace.client.s3.S3Action;
 import dev.millrace.model.KeyScope;
 import java.util.function.Consumer;
 
-/// The operations on AWS-style policies that the account classes need.
+/// The operations on AWS-style JSON access policies that the account classes need: validating them,
+/// translating them from MinIO, and applying them outside S3.
 public interface PolicyRules {
   /// Adjusts a caller for frontends other than S3, which can't evaluate policies. The caller gains
   /// the permissions that its policies amount to, and loses those that a `Deny` may restrict.
@@ -20,8 +21,8 @@ public interface PolicyRules {
   /// @param differences receives each way in which the result allows less
   String fromMinio(String json, Consumer<String> differences);
 
-  /// Fails with INVALID_ARGUMENT if [#fromMinio] would drop anything other than actions that
-  /// Millrace doesn't have.
+  /// Validates the policy of an account. Fails with INVALID_ARGUMENT if [#fromMinio] would drop
+  /// anything other than actions that Millrace doesn't have.
   void checkOfAccount(String json);
 
   /// Fails with INVALID_ARGUMENT unless this can be the policy of an access key.

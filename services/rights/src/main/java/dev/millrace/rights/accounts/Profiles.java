@@ -14,7 +14,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// The full names and e-mail addresses of accounts.
+/// Reads, validates and updates the full names and e-mail addresses of accounts.
 record Profiles(Records records, AccountLookup accountLookup, Users users) {
   private static final int TEXT_CHARS = 254;
 

@@ -15,12 +15,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/// Stores each user's latest refresh token from the OpenID provider, and uses it to find out
-/// whether the user has left. A refresh can suspend an account, but never keeps one active.
-/// Thread-safe.
+/// Stores each user's latest refresh token from the OpenID provider, and periodically uses it to
+/// find out whether the provider still admits the user. A refresh can suspend an account, but never
+/// keeps one active. Thread-safe.
 ///
-/// A provider may accept each token only once, so a gateway claims the record before it uses the
-/// token.
+/// A provider may accept each token only once, so before a gateway uses a token, it claims it by
+/// writing the current time to its record.
 record RefreshTokens(Accounts.Parts parts, ExternalAccounts accounts, RedirectUris redirectUris) {
   static final Duration PAUSE = Duration.ofMinutes(15);
 
@@ -77,7 +77,8 @@ record RefreshTokens(Accounts.Parts parts, ExternalAccounts accounts, RedirectUr
         ask(loaded, owner.get(), claimed);
       }
     } catch (MillraceException e) {
-      // Another gateway was first, or the person has signed in again.
+      // A conflict is harmless: another gateway claimed the token first, or the person has signed
+      // in again.
       if (e.code() != ErrorCode.PRECONDITION_FAILED) {
         makeDue(row.key());
         throw e.code().kind() == ErrorCode.Kind.USER

@@ -5,7 +5,7 @@ import dev.millrace.records.Records;
 import dev.millrace.records.Row;
 import dev.millrace.records.Suspensions;
 
-/// The accounts of a restored catalog.
+/// Disables the accounts in a catalog that was restored from a backup.
 public final class RestoredAccounts {
 
   public static final String KIND = Account.KIND.name();

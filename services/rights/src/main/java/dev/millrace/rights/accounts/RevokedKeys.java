@@ -40,7 +40,7 @@ public final class RevokedKeys {
         .toList();
   }
 
-  /// The changes that forget some keys of an account.
+  /// Returns the changes that delete the selected entries for an account.
   static List<RecordChange> changesToForget(
       Records records, Account account, Predicate<AccessKey> which) {
     return records.stream(KIND, account.id() + "/")

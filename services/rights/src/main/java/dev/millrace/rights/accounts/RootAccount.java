@@ -16,9 +16,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Manages the administrator whose access key is passed to a node at startup. A store has only one
-/// root key, so changing the variable revokes the previous key, its service accounts, and the
-/// password that was set with it. Thread-safe. See decision 170.
+/// Manages the administrator whose access key is passed to a node at startup, in
+/// `MILLRACE_ROOT_USER` and `MILLRACE_ROOT_PASSWORD`. A store has only one such root key, so
+/// changing the variables revokes the previous key, the keys derived from it (its service
+/// accounts), and the password that was set with it. Thread-safe. See decision 170.
 record RootAccount(
     Accounts.Parts parts, AccountLookup accountLookup, Users users, AccessKeys keys) {
   private static final String LABEL = "MILLRACE_ROOT_USER";
@@ -84,7 +85,8 @@ record RootAccount(
         .anyMatch(row -> row.key().equals(id) && row.value().secret(parts.keys()).equals(secret));
   }
 
-  /// The parent of a new service account: the root key, if this account has it.
+  /// Returns the parent to record for a new service account of `account`: the root key, if it
+  /// belongs to that account.
   static Optional<StoredKey.Parent> parentFor(Records records, String account) {
     if (!records.inForce(FeatureFormat.RELEASE_05)) {
       return Optional.empty();

@@ -13,12 +13,15 @@ import java.util.List;
 import java.util.Locale;
 import java.util.OptionalLong;
 
-/// The stored state of an account's second factor. Every attempt updates it, so that a code is
-/// accepted only once across all gateways, and wrong codes are counted across all of them.
+/// The stored state of an account's second factor, a TOTP authenticator. Every attempt updates it,
+/// so that a code is accepted only once across all gateways, and wrong codes are counted across all
+/// of them.
 ///
 /// @param confirmed false until the user has proved that the authenticator app has the secret
 /// @param recoveryHashes the SHA-256 of each unused recovery code
+/// @param usedStep the TOTP time step of the last accepted code, which prevents its reuse
 /// @param failures the number of wrong codes since the last correct one
+/// @param failedMillis when the last wrong code was entered
 record SecondFactor(
     EncryptedSecret secret,
     boolean confirmed,
@@ -29,7 +32,8 @@ record SecondFactor(
   private static final int FREE_FAILURES = 5;
   private static final long FIRST_WAIT_MILLIS = 30_000;
 
-  /// The longest wait is 64 minutes.
+  /// After five wrong codes, the user must wait 30 seconds, and the wait doubles with each further
+  /// one. This many doublings give the longest wait, 64 minutes.
   private static final int MAX_DOUBLINGS = 7;
 
   static SecondFactor unconfirmed(EncryptedSecret secret) {

@@ -16,9 +16,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// The operations that enable and disable the second factor of a local or directory account.
-/// Enabling it requires the password rather than a session, because an account that must have a
-/// second factor can't get a session until it has one.
+/// The operations that enable and disable the second factor of a local or LDAP account. Enabling it
+/// requires the password rather than a session, because an account that must have a second factor
+/// can't get a session until it has one.
 record SecondFactors(
     Accounts.Parts parts, AccountLookup accountLookup, Users users, SignIn signIn) {
   private static final int RECOVERY_CODES = 10;

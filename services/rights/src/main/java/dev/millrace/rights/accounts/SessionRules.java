@@ -15,16 +15,17 @@ record SessionRules(Supplier<SignInSettings> settings) {
   /// A session's expiry is rewritten only if it has moved by more than this.
   static final long SLACK_MILLIS = 10_000;
 
-  /// The expiry of a session that is used now.
+  /// Returns the new expiry time of a session that is being used now.
   long endMillis(Account account, long createdMillis, long nowMillis) {
     return Math.min(latestEndMillis(account, createdMillis), idleEndMillis(nowMillis));
   }
 
-  /// When a session ends even if it is never idle.
+  /// Returns the time at which a session expires even if it is never idle.
   long latestEndMillis(Account account, long createdMillis) {
     long lifetimeMillis = LIFETIME.toMillis();
     if (account.atProvider()) {
-      // This makes a user who works every day sign in again before the account would be suspended.
+      // An OpenID account is suspended after a period without sign-ins. Limit sessions to half of
+      // it, so that a user who works every day signs in again in time.
       lifetimeMillis =
           Math.min(
               lifetimeMillis,

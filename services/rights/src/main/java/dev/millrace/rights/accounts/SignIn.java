@@ -71,10 +71,11 @@ final class SignIn {
     return beginSession(account, request.label().orElse(""), caller.address());
   }
 
-  /// Verifies a name and password, locally or against the directory, and returns the account.
+  /// Verifies a name and password, locally or against the LDAP directory, and returns the account.
   Optional<Account> verified(String typed, String password, String address) {
     Optional<Account> known = accountLookup.bySignInName(typed);
-    // The password of a local account never goes to the directory, and does not depend on it.
+    // The password of a local account is never sent to the LDAP directory, so local sign-in works
+    // without it.
     return known.flatMap(Account::passwordHash).isEmpty() && external.hasDirectory()
         ? external.byPassword(typed, known, password, address)
         : local(typed, password, address);
@@ -147,7 +148,7 @@ final class SignIn {
             });
   }
 
-  /// The caller's account, if it has this password.
+  /// Returns the caller's own account after checking its password. Throws if the password is wrong.
   Account own(Caller caller, String password) {
     return verified(caller.name(), password, caller.address())
         .filter(it -> it.id().equals(caller.id()))
@@ -158,7 +159,7 @@ final class SignIn {
   }
 
   /// Returns the local account if it is enabled and has this password. An unknown name takes just
-  /// as long.
+  /// as long to check, so timing doesn't reveal which accounts exist.
   private Optional<Account> local(String typed, String password, String address) {
     Optional<Account> known = accountLookup.bySignInName(typed);
     Optional<String> hash = known.filter(Account::enabled).flatMap(Account::passwordHash);

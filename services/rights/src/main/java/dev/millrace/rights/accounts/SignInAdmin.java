@@ -57,7 +57,9 @@ record SignInAdmin(
         });
   }
 
-  /// Implements [Accounts#keepSignIn].
+  /// Implements [Accounts#keepSignIn]. Stores the sign-in settings from this node's configuration
+  /// file, retrying in the background if necessary, and starts the periodic check for users who
+  /// have left the company.
   Registration start(String node, Map<String, String> file, Duties duties) {
     var adopted = new AtomicBoolean(!file.isEmpty() && adopt(node, file));
     return Registration.of(
@@ -65,8 +67,8 @@ record SignInAdmin(
         duties.start(Duty.DEPARTURES, departures::runWhenDue));
   }
 
-  /// Stores the settings from a node's file. Returns false if the catalog can't accept them yet,
-  /// for example before an upgrade is finished.
+  /// Stores the sign-in settings from a node's configuration file in the catalog. Returns false if
+  /// the catalog can't accept them yet, for example before an upgrade is finished.
   private boolean adopt(String node, Map<String, String> file) {
     try {
       if (settings.adopt(node, file)) {

@@ -18,7 +18,8 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// A single test of the sign-in settings, which reports what works and what is wrong.
+/// A single test of the LDAP and OpenID sign-in settings. It contacts the servers, and reports what
+/// works and what is wrong.
 final class SignInProbe {
   private final SignInSettings settings;
   private final List<Account> accounts;
@@ -31,7 +32,9 @@ final class SignInProbe {
     this.clock = clock;
   }
 
-  /// @param user a person to look up in the directory
+  /// Runs the test.
+  ///
+  /// @param user a person to look up in the LDAP directory
   SignInReport run(Optional<String> user, String redirectUri) {
     if (settings.has(SignInKey.LDAP_URL)) {
       attempt(() -> tryDirectory(user));

@@ -12,7 +12,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/// The stored form of a grant, and the rules for changing a list of grants.
+/// The stored form of a grant (a set of permissions on a bucket or folder), and the rules for
+/// changing a list of grants.
 ///
 /// @param bucketId ties the grant to one bucket, so that it doesn't apply to a later bucket with
 ///   the same name

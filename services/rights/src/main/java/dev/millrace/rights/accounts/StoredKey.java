@@ -16,11 +16,16 @@ import dev.millrace.wire.crypto.MasterKeys;
 import java.util.HexFormat;
 import java.util.Optional;
 
-/// The stored form of an access key, keyed by its id. Verifying a signature requires the secret
-/// itself, so each key has a data key that is wrapped by the master key. Unless the user chose the
-/// secret, it is the first 160 bits of that data key in hexadecimal.
+/// The stored form of an S3 access key, keyed by its id. Verifying a signature requires the secret
+/// itself, so it can't be hashed. Instead, each access key has a data key that is wrapped by the
+/// master key. Unless the user chose the secret, it is the first 160 bits of that data key in
+/// hexadecimal.
 ///
+/// @param account the owner's account id
+/// @param user the owner's name
+/// @param masterKey the number of the master key that wraps the data key
 /// @param wrapped the wrapped data key, in hexadecimal
+/// @param chosen the encrypted secret, if the user chose it
 /// @param parent for a temporary key, the access key that requested it. For a service account of
 ///   the root user, the root key
 record StoredKey(

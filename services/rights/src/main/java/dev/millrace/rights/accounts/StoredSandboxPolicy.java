@@ -17,9 +17,11 @@ import dev.millrace.wire.FeatureFormat;
 import java.util.List;
 import java.util.Optional;
 
-/// The sandbox policy in the catalog, and the operations that show and change it. Thread-safe.
+/// Stores the sandbox policy, which says how weak a sandbox jobs may use, in the catalog, and
+/// provides the operations that show and change it. Thread-safe.
 public final class StoredSandboxPolicy implements SandboxSettings {
-  /// The policy is stored under the empty key. Balancers can only read kinds that begin with `job`.
+  /// The policy is a single record, stored under the empty key. The kind's name begins with `job`
+  /// because balancers can read only such kinds.
   public static final Kind<SandboxPolicy> KIND =
       new Kind<>("job-sandbox-policy", SandboxPolicy.class, Kind.Access.ACCOUNTS)
           .since(FeatureFormat.RELEASE_06);
@@ -44,9 +46,9 @@ public final class StoredSandboxPolicy implements SandboxSettings {
     return row.map(Row::value).orElse(SandboxPolicy.FULL_ONLY);
   }
 
-  /// Whether there is at most one account, and that account is an administrator, which is taken to
-  /// be the owner's console sign-in. Disabled accounts count too, because their files are still
-  /// stored.
+  /// Whether the store has a single user: there is at most one account, and it is an administrator,
+  /// which is taken to be the one with which the store's owner signs in to the console. Disabled
+  /// accounts count too, because their files are still stored.
   @Override
   public boolean hasOnlyOwner() {
     List<Row<Account>> accounts = records.list(Account.KIND, "", Optional.empty(), 2).entries();

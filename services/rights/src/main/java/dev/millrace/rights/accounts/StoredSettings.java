@@ -34,7 +34,8 @@ final class StoredSettings {
           SignInKey.OIDC_CLIENT_SECRET,
           SignInKey.OIDC_ISSUER);
 
-  /// Nodes with an older format can't read settings that include any of these keys.
+  /// Settings that older nodes can't read, so they may be changed only after the cluster has been
+  /// upgraded.
   private static final List<SignInKey> SINCE_MOVES =
       List.of(SignInKey.OIDC_SUBJECT_CLAIM, SignInKey.OIDC_REFRESH_TOKENS);
 
@@ -49,8 +50,8 @@ final class StoredSettings {
   static final Kind<Stored> KIND =
       new Kind<>("sign-in", Stored.class, Kind.Access.ACCOUNTS).since(FeatureFormat.INDEXES);
 
-  /// One revision of the settings, with the clients that cache the provider's keys and the
-  /// responsive LDAP server.
+  /// One revision of the settings, with the OpenID and LDAP clients created from it. The clients
+  /// are reused because they cache the provider's keys and which LDAP server is responding.
   record Loaded(
       long revision,
       SignInSettings settings,
@@ -118,8 +119,8 @@ final class StoredSettings {
         });
   }
 
-  /// Adopts the values from a node's settings file, and resets those that the file contained at the
-  /// node's previous start but no longer does.
+  /// Stores the values from a node's settings file. Settings that the file contained at the node's
+  /// previous start, but no longer does, are reset to their defaults.
   ///
   /// @return whether anything changed
   boolean adopt(String node, Map<String, String> file) {

@@ -13,8 +13,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/// The temporary access keys that STS issues. An id consists of `MT`, the expiry time and random
-/// digits. Expired keys therefore sort first, and issuing a key deletes some of them. Thread-safe.
+/// The temporary access keys that the S3 Security Token Service (STS) issues. An id consists of
+/// `MT`, the expiry time and random digits. Expired keys therefore sort first, and issuing a key
+/// also deletes some of them. Thread-safe.
 final class TemporaryKeys {
   static final Pattern ID = Pattern.compile("MT[0-9A-F]{28}");
 

@@ -83,8 +83,8 @@ final class Users {
     return Account.of(Text.hex(parts.random().nextLong()), name, parts.clock().currentMillis());
   }
 
-  /// Stores a new account together with other changes. Fails with RECORD_EXISTS when the name or
-  /// the alias is taken.
+  /// Stores a new account together with other changes. Fails with RECORD_EXISTS if its name is
+  /// taken, or its alias (its e-mail address or external identity) belongs to another account.
   Account create(Caller caller, Account account, List<RecordChange> with) {
     String name = account.name();
     List<RecordChange> changes = new ArrayList<>(with);
@@ -202,7 +202,8 @@ final class Users {
             it -> it.withGrants(StoredGrant.remove(accountLookup.inForce(it.grants()), request))));
   }
 
-  /// Changes an account, with the consequences of [#replacing].
+  /// Changes an account and writes an audit entry. Sessions may be revoked as a result: see
+  /// [#replacing].
   Account update(
       Caller caller, String name, String action, String subject, UnaryOperator<Account> change) {
     return Records.retrying(() -> {
@@ -285,7 +286,8 @@ final class Users {
     });
   }
 
-  /// Keeps the last administrator from locking everyone out of the console.
+  /// Refuses to demote, disable or remove the caller's own account. This keeps the last
+  /// administrator from locking everyone out of the console.
   private static void refuseOwn(Caller caller, String name) {
     if (caller.name().equals(name)) {
       throw MillraceException.invalid(

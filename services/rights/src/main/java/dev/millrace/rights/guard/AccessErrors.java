@@ -12,8 +12,8 @@ import java.util.function.Supplier;
 /// Builds the errors that ordinary users see, which never mention a name that the user didn't
 /// supply.
 final class AccessErrors {
-  /// The remedy for a missing bucket. The administrators' version may suggest another user's
-  /// bucket.
+  /// The advice given for a missing bucket. It replaces the advice for administrators, which may
+  /// suggest another user's bucket.
   private static final String LIST_YOURS = "run 'millrace ls' to list your buckets";
 
   private AccessErrors() {}

@@ -19,7 +19,8 @@ import java.util.Optional;
 /// Looks up details that the audit log needs but that a call doesn't return. It checks no
 /// permissions. Thread-safe.
 record AuditDetailsLookup(Catalog catalog) {
-  /// Whether `ref` is the delete marker whose removal restores a file.
+  /// Whether `ref` is the newest delete marker of a file, so that removing it would restore the
+  /// file.
   boolean hidesFile(ObjectRef ref) {
     if (ref.version().isEmpty()) {
       return false;
@@ -37,7 +38,8 @@ record AuditDetailsLookup(Catalog catalog) {
         && newest.getLast().key().equals(ref.key());
   }
 
-  /// Fails with NO_SUCH_BUCKET, NO_SUCH_KEY or NO_SUCH_VERSION if the version does not exist.
+  /// Whether `ref` is a delete marker. Fails with NO_SUCH_BUCKET, NO_SUCH_KEY or NO_SUCH_VERSION if
+  /// the version does not exist.
   boolean isMarker(ObjectRef ref) {
     return catalog.query(new CatalogQuery.GetVersion(ref)) instanceof DeleteMarker;
   }

@@ -43,15 +43,15 @@ record AuditTrail(Caller caller, Audit audit, StoredQuotas quotas) {
     audit.record(caller, event);
   }
 
-  /// Records an upload. Uploads with the home's token are omitted, because they disclose nothing to
-  /// anyone, and a large upload would flood the log.
+  /// Records an upload. Uploads made with the data directory's own administrator token are omitted,
+  /// because they disclose nothing to anyone, and a large upload would flood the log.
   void stored(ObjectInfo version) {
     if (!caller.home()) {
       worked("put", version.ref());
     }
   }
 
-  /// Records a read that the caller repeats every second or so, at most once an hour.
+  /// Records a read that the caller repeats every second or so. It is logged at most once an hour.
   void polled(String action, String subject) {
     audit.recordHourly(caller, Event.of(action, subject));
   }

@@ -14,7 +14,8 @@ import dev.millrace.model.ObjectRef;
 import java.util.Map;
 import java.util.Set;
 
-/// Writes an administrator's direct transfers, which use a transfer plan, to the audit log.
+/// Writes an administrator's direct transfers to the audit log. In a direct transfer, the client
+/// gets a plan from the gateway, and then reads or writes the chunks on the storage nodes itself.
 /// Thread-safe.
 final class AuditedPlans implements Plans {
   private final Plans plans;

@@ -22,18 +22,20 @@ import java.util.Optional;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
-/// Adds a Delta table's log to the inputs of a query that selects only some of the table's files.
-/// Without the log, the query would read deleted rows. With `--each`, no task receives the log, so
-/// this class checks the files against it instead.
+/// Adds a Delta Lake table's transaction log to the inputs of a SQL query that selects only some of
+/// the table's files. Without the log, the query would read deleted rows. With `--each`, no task
+/// receives the log, so this class checks the files against it instead.
 ///
-/// Only the guard can do this, because it must be able to find a log that the caller may not read,
-/// and then reject the query.
+/// This belongs in the permission-checking layer, because it must be able to find a log that the
+/// caller may not read, and then reject the query.
 ///
-/// @param files unchecked file access
+/// @param files file access without permission checks
 record DeltaInputs(
     UncheckedVersionLookup versions, Files files, DeltaLogReader reader, Caller caller) {
   private static final int KEYS_AT_ONCE = 20_000;
 
+  /// Returns the request with any Delta logs that it needs added to its inputs.
+  ///
   /// @throws MillraceException ACCESS_DENIED, INVALID_ARGUMENT
   JobRequest addTo(JobRequest request) {
     if (!request.program().isQuery()) {
@@ -61,7 +63,8 @@ record DeltaInputs(
         request.orphans());
   }
 
-  /// The uploaded copies of local files don't form a folder in which a log could be looked up.
+  /// Rejects `--each` over a local folder that contains a Delta table. The uploaded copies of local
+  /// files don't form a folder in which the log could be looked up.
   private static void refuseLocalTable(JobRequest request) {
     if (request.program().settings().each()
         && request.inputs().stream().anyMatch(input -> input.bucket().equals(BucketName.INPUTS))

@@ -41,8 +41,8 @@ import java.util.function.Supplier;
 ///
 /// An ordinary user's calls go through [UserFiles] and [UserJobs]. These implement every method
 /// explicitly and forward none unchecked: a new abstract method doesn't compile until it has a
-/// check, and a new default method can only call the checked ones. Ordinary users get no [Admin] or
-/// [Plans] at all.
+/// check, and a new default method can only call the checked ones. Ordinary users get no [Admin],
+/// and no [Plans] (direct transfers to and from storage nodes).
 public final class Guard implements PermissionCheck {
   private static final int MAX_IDEMPOTENCY_KEYS = 20_000;
 
@@ -106,8 +106,9 @@ public final class Guard implements PermissionCheck {
     return denials;
   }
 
-  /// Fails if destroying versions is disabled for the caller. This doesn't protect the results and
-  /// inputs of an account's own jobs.
+  /// Fails if destroying versions is disabled for the caller. The restriction doesn't apply to
+  /// system buckets, which hold the inputs and results of an account's own jobs, or to delete
+  /// markers.
   private void requireDestroy(
       Caller caller, BucketName bucket, String key, BooleanSupplier hasBytes) {
     if (!bucket.system() && !mayDestroy.test(caller) && hasBytes.getAsBoolean()) {
@@ -116,7 +117,8 @@ public final class Guard implements PermissionCheck {
     }
   }
 
-  /// Fails with UNAUTHENTICATED for a caller that is not signed in.
+  /// Returns the file interface for a caller. Fails with UNAUTHENTICATED if the caller is not
+  /// signed in.
   public Files files(Caller caller) {
     Permission.SIGNED_IN.check(caller, "files");
     Files files = backend.files();
@@ -138,7 +140,8 @@ public final class Guard implements PermissionCheck {
         detailsLookup);
   }
 
-  /// Fails with UNAUTHENTICATED for a caller that is not signed in.
+  /// Returns the jobs interface for a caller. Fails with UNAUTHENTICATED if the caller is not
+  /// signed in.
   public Jobs jobs(Caller caller) {
     return caller.limit().isEmpty()
         ? jobs(caller, Jobs::submit)
@@ -149,8 +152,9 @@ public final class Guard implements PermissionCheck {
                     .submit(LimitedJobs.marked(ids.timeOrdered(), caller), request));
   }
 
-  /// Returns jobs whose `submit` uses the same job ID whenever the caller repeats the key. The
-  /// balancer accepts an ID only once, even if the first request is still in progress.
+  /// Returns a jobs interface whose `submit` uses the same job ID whenever the caller repeats the
+  /// idempotency key. The balancer accepts an ID only once, even if the first request is still in
+  /// progress.
   public Jobs idempotentJobs(Caller caller, String key) {
     JobId id =
         idsByKey.putIfAbsent(
@@ -161,8 +165,9 @@ public final class Guard implements PermissionCheck {
     return jobs(caller, (jobs, request) -> ((PrimaryJobs) jobs).submit(id, request));
   }
 
-  /// Returns the jobs interface for a rule's owner. A submitted job gets this id, so that it is
-  /// accepted only once. It is never trusted, because rules process other people's uploads.
+  /// Returns the jobs interface with which an automation rule submits a job for its owner. The job
+  /// gets the given id, so that it is accepted only once. It always gets the strictest sandbox,
+  /// because rules process other people's uploads.
   public Jobs jobs(Caller caller, JobId id) {
     return jobs(
         caller,
@@ -191,7 +196,8 @@ public final class Guard implements PermissionCheck {
         : new UserJobs(jobs, new UserPermissions(trail(caller), owners));
   }
 
-  /// Fails with ACCESS_DENIED unless the caller is an administrator.
+  /// Returns the administration interface. Fails with ACCESS_DENIED unless the caller is an
+  /// administrator.
   public Admin admin(Caller caller) {
     Permission.ADMINISTRATOR.check(caller, "machines");
     return new AuditedAdmin(backend.admin(), trail(caller));
@@ -218,7 +224,7 @@ public final class Guard implements PermissionCheck {
     return caller.administrator() ? call.get() : AccessErrors.withRedactedErrors(call);
   }
 
-  /// The files for ZeroMQ clients.
+  /// Returns the file access for programs that connect over ZeroMQ with a client key.
   public ClientFiles clientFiles() {
     return new ClientFiles(
         client -> new AuditedFiles(backend.files(), trail(client), detailsLookup));

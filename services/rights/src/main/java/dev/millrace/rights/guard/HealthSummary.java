@@ -6,8 +6,8 @@ import dev.millrace.model.cluster.ClusterStatus;
 import dev.millrace.model.cluster.LedgerReport;
 import dev.millrace.model.cluster.Liveness;
 
-/// Reduces the state of the machines to what every user may know. It has no names, sizes or counts
-/// of files.
+/// Reduces the health of the store's machines to a summary that every user may see. It contains no
+/// names, sizes or counts of files.
 final class HealthSummary {
   private HealthSummary() {}
 

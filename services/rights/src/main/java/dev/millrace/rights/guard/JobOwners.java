@@ -26,7 +26,7 @@ final class JobOwners {
     this.jobs = jobs;
   }
 
-  /// Returns false for a job that does not exist.
+  /// Whether the caller owns the job. Returns false for a job that does not exist.
   boolean owns(Caller caller, JobId job) {
     var found = known.get(job);
     if (found.isEmpty()) {

@@ -41,7 +41,8 @@ final class LimitedJobs implements Jobs {
   /// The jobs whose inputs have been checked. An instance's permissions never change.
   private final Set<JobId> permitted = ConcurrentHashMap.newKeySet();
 
-  /// @param jobs makes the account the owner of new jobs
+  /// @param jobs a jobs interface without permission checks, which makes the token's account the
+  ///   owner of new jobs
   LimitedJobs(Jobs jobs, UserPermissions permissions) {
     this.unchecked = jobs;
     this.own = new UserJobs(jobs, permissions);

@@ -13,9 +13,9 @@ import dev.millrace.net.Catalog;
 import dev.millrace.records.Records;
 import dev.millrace.records.audit.Audit;
 
-/// The view of a node for a CLI command that has opened the home directly. It audits file and job
-/// operations as a running node does for the home's token, and doesn't load any accounts.
-/// Thread-safe.
+/// The `Millrace` API for a CLI command that has opened the data directory (the "home") itself,
+/// with no server running. It audits file and job operations as a running node does for the home's
+/// administrator token, and doesn't load any accounts. Thread-safe.
 public final class LocalCommandAccess implements Millrace {
   private final Millrace node;
   private final Audit audit;
@@ -25,7 +25,7 @@ public final class LocalCommandAccess implements Millrace {
   public LocalCommandAccess(Millrace node, Catalog catalog, IdSource ids, Clock clock) {
     this.node = node;
     this.audit = Audit.shortLived(new Records(catalog), clock, ids);
-    // No policy applies to whoever has the home.
+    // No policy restricts someone who has direct access to the data directory.
     this.guard = new Guard(node, catalog, audit, ids, (_, _, _) -> false, _ -> true);
   }
 

@@ -63,9 +63,9 @@ final class OwnedJobs implements Jobs {
     return started(submission.apply(jobs, withTrust(request).ownedBy(owner())), origin);
   }
 
-  /// Sets whether the job is trusted. A request can give up trust but can't claim it, so a job
-  /// stays untrusted when an administrator repeats it with the options that it had as another
-  /// account's or a rule's job.
+  /// Sets whether the job is trusted, which allows a weaker sandbox. Only an administrator's jobs
+  /// are trusted. A request can give up trust but can't claim it, so a job stays untrusted when an
+  /// administrator repeats it with the options that it had as another account's or a rule's job.
   private JobRequest withTrust(JobRequest request) {
     boolean trusted =
         trail.caller().administrator()

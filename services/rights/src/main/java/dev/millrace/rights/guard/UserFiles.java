@@ -84,7 +84,7 @@ final class UserFiles implements Files {
   /// Checks that the caller may copy the source's tags, which a copy inherits. The tags are looked
   /// up only if a policy concerns them.
   ///
-  /// @return the source, or the exact version that was found to have no tags
+  /// @return the source, resolved to the exact version if its tags were looked up
   private ObjectRef withPermittedTags(ObjectRef source, KeyScope target) {
     KeyScope from = KeyScope.of(source.bucket(), source.key());
     if (!denials.mayDeny(permissions.caller(), S3Action.GET_OBJECT_TAGGING, from)

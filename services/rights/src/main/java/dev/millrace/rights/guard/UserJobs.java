@@ -43,7 +43,8 @@ final class UserJobs implements Jobs {
   private final Jobs jobs;
   private final UserPermissions permissions;
 
-  /// @param jobs makes the user the owner of new jobs
+  /// @param jobs a jobs interface without permission checks, which makes the user the owner of new
+  ///   jobs
   UserJobs(Jobs jobs, UserPermissions permissions) {
     this.jobs = jobs;
     this.permissions = permissions;
@@ -74,8 +75,8 @@ final class UserJobs implements Jobs {
     return shown(() -> jobs.submit(permitted.with(request.orphans())));
   }
 
-  /// Requires read permission on the inputs' folders, because the balancer looks for companion
-  /// files there.
+  /// Requires read permission on the inputs' folders if the job uses `--companion`, because the
+  /// balancer looks for the companion files there.
   private void requireCompanions(JobRequest request) {
     if (request.program().settings().companions().isEmpty()) {
       return;
@@ -140,8 +141,9 @@ final class UserJobs implements Jobs {
         .orElse(bound);
   }
 
-  /// Checks the permissions for a bound path. A writable one also needs delete permission, because
-  /// a command can delete and rename files in any folder that it can write to.
+  /// Checks the permissions for a stored path that a workflow step mounts. A writable one also
+  /// needs delete permission, because a command can delete and rename files in any folder that it
+  /// can write to.
   private Step.Bind permitted(Step.Bind bind) {
     String key = permissions.require(Right.READ, bind.bucket(), bind.key());
     if (bind.writable()) {
@@ -188,7 +190,8 @@ final class UserJobs implements Jobs {
     return shown(() -> jobs.await(own(id), revision, atMost));
   }
 
-  /// A result that was published under a name requires read permission on that name.
+  /// Writes the job's result to `sink`. This requires read permission on the location where the
+  /// result was published.
   @Override
   public void output(JobId id, OutputStream sink) {
     JobSpec spec = progress(id).job().spec();
@@ -234,7 +237,7 @@ final class UserJobs implements Jobs {
         from.inputFolder());
   }
 
-  /// A user who may not read an input is not told whether it still exists.
+  /// Hides whether an input still exists from a user who may not read it.
   private Explanation.Input shown(Explanation.Input input) {
     return permissions.may(Right.READ, input.ref().bucket(), input.ref().key().value())
         ? input
@@ -252,7 +255,8 @@ final class UserJobs implements Jobs {
     JobSpec spec = requireRunnable(id);
     JobSandbox sandbox = spec.options().requiredSandbox();
     if (sandbox.trusted() && !sandbox.level().hasNamespaces()) {
-      // Submitted while the account was an administrator. A retry would keep that trust.
+      // The job was submitted while the account was an administrator, and a retry would keep its
+      // weaker sandbox.
       throw AccessErrors.forAdministrators("the sandbox of job " + id);
     }
     if (!spec.outputBucket().equals(BucketName.RESULTS)) {

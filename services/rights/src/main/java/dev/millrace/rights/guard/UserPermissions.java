@@ -48,6 +48,8 @@ final class UserPermissions {
     return owners.owns(caller, job);
   }
 
+  /// Whether the user has a permission.
+  ///
   /// @param key a key, or a prefix to check the permission for all keys that start with it
   boolean may(Right right, BucketName bucket, String key) {
     // A restricted token has only its grants, because the account's jobs may have read files
@@ -65,7 +67,8 @@ final class UserPermissions {
     return ofOwner && job(key).filter(this::owns).isPresent();
   }
 
-  /// Checks a permission, and returns the actual key that the user's key maps to.
+  /// Checks a permission, and returns the actual key that the user's key maps to (see
+  /// `resolvePrivateKey`).
   ///
   /// @throws MillraceException an error that doesn't depend on whether the key exists:
   ///   NO_SUCH_BUCKET if the user has no permissions in the bucket, NO_SUCH_KEY for results and

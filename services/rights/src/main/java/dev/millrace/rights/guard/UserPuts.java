@@ -47,7 +47,9 @@ final class UserPuts {
     this.ids = ids;
   }
 
-  /// @param key replaces the request's key
+  /// Stores a file, or returns the existing version if this is a retry of an earlier put.
+  ///
+  /// @param key the key to use in place of the request's
   ObjectInfo put(PutRequest request, ObjectKey key, InputStream body) {
     if (request.s3().imported().isPresent()) {
       Permission.ADMINISTRATOR.check(caller, "import");

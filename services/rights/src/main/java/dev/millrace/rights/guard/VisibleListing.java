@@ -29,7 +29,7 @@ final class VisibleListing {
   private final List<Listed> entries = new ArrayList<>();
   private final List<String> folders = new ArrayList<>();
 
-  /// The last entry or folder, of this page or of the one before.
+  /// The position of the last entry or folder that was returned, on this page or the previous one.
   private Optional<ListRequest.Cursor> last;
 
   private VisibleListing(Function<ListRequest, ListPage> source, ListRequest request) {
@@ -81,7 +81,8 @@ final class VisibleListing {
     return new ListPage(entries, folders, Optional.empty());
   }
 
-  /// The common prefix into which the whole part is rolled up.
+  /// Returns the folder (common prefix) that stands for the whole part in this listing, or empty if
+  /// the part's own keys are listed.
   private Optional<String> folderOf(Part part) {
     String delimiter = request.delimiter();
     int at = delimiter.isEmpty() ? -1 : part.prefix().indexOf(delimiter, request.prefix().length());
@@ -102,7 +103,7 @@ final class VisibleListing {
     return request.limit() - entries.size() - folders.size();
   }
 
-  /// Returns whether the rest of the part fitted into the page.
+  /// Adds the part's remaining keys to the page, and returns whether they all fitted.
   private boolean addAll(Part part) {
     ListPage page =
         source.apply(

@@ -31,8 +31,8 @@ public final class StoredQuotas {
     this.records = new QuotaRecords(catalog::query);
   }
 
-  /// Counts the catalog of an earlier release, in short steps. It fails with UNSUPPORTED in a
-  /// cluster whose upgrade is not finished.
+  /// Computes the usage counts for a catalog from an earlier release, which had none, in short
+  /// steps. It fails with UNSUPPORTED in a cluster whose upgrade is not finished.
   public void finishCounting() {
     var _ = countWhile(() -> true);
   }
@@ -49,7 +49,8 @@ public final class StoredQuotas {
     return true;
   }
 
-  /// Charges a bucket to the account that created it. Does nothing before format 9.
+  /// Charges a bucket to the quota of the account that created it. Does nothing until the store has
+  /// been upgraded to data format 9.
   public void noteMaker(BucketName bucket, String account) {
     if (records.cursor().isPresent()) {
       Records.retry(() ->

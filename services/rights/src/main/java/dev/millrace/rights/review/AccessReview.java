@@ -35,7 +35,9 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// One search for everyone who has access to a place, or to all buckets. Not thread-safe.
+/// One access review: a search for everyone who has access to a file or folder (a `ReviewTarget`),
+/// or to all buckets. It covers roles, grants, share links, S3 policies and ACLs, client keys,
+/// volunteers and backups. Not thread-safe.
 final class AccessReview {
   private static final Set<Right> ALL = EnumSet.allOf(Right.class);
 
@@ -247,7 +249,8 @@ final class AccessReview {
                     "the pieces of jobs that ask for volunteers")));
   }
 
-  /// A client that works on jobs gets their inputs.
+  /// Describes a client key's access. The permission to work on jobs counts as read access, because
+  /// such a client receives their inputs.
   private static AccessFinding of(ClientKey key) {
     Set<Right> rights =
         key.rights().stream()

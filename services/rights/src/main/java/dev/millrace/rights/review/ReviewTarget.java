@@ -51,7 +51,8 @@ public record ReviewTarget(BucketName bucket, Optional<String> key, Optional<Str
     return key.filter(other::equals).isPresent() || folder.filter(other::startsWith).isPresent();
   }
 
-  /// Whether the place has a file in common with a key, or with a folder.
+  /// Whether this file or folder has any file in common with `path`, a key or folder prefix in
+  /// `otherBucket`.
   boolean overlaps(String otherBucket, String path) {
     return bucket.value().equals(otherBucket)
         && (contains(path) || (isFolder(path) && prefix().startsWith(path)));

@@ -9,7 +9,7 @@ import java.util.Set;
 
 /// Supplies the access that S3 policies and ACLs grant, for an access review.
 public interface S3Findings {
-  /// Returns the access that the bucket policy and ACLs grant at a place.
+  /// Returns the access that the bucket policy and ACLs grant to a file or folder.
   ///
   /// @param reviewer the caller on whose behalf the access would be revoked
   /// @param accounts the account names, keyed by id
@@ -21,9 +21,9 @@ public interface S3Findings {
   record AccountRule(
       boolean allows, Set<Right> rights, String where, String detail, String policy) {}
 
-  /// What the policies of an account allow and deny at these places.
+  /// Returns what the policies attached to an account allow and deny for these files and folders.
   List<AccountRule> ofAccount(User user, List<ReviewTarget> reviewTargets);
 
-  /// Describes each `Deny` that may apply at a place.
+  /// Describes each `Deny` statement that may apply to a file or folder.
   List<String> denials(ReviewTarget reviewTarget, Map<String, String> accounts);
 }

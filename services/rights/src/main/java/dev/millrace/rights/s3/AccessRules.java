@@ -37,10 +37,10 @@ import java.util.stream.Stream;
 /// Stores and caches each bucket's [BucketAccess]: its policy, ACL and related settings. They are
 /// reread at most once a second, and immediately after a change at this gateway. Thread-safe.
 public final class AccessRules implements PolicyRules {
-  /// The record is keyed by its bucket's name. It doesn't apply to a later bucket with that name,
-  /// which has a different id.
+  /// The stored access settings of a bucket, keyed by its name. They don't apply to a later bucket
+  /// with that name, which has a different id.
   ///
-  /// @param dialect empty for the AWS dialect
+  /// @param dialect whether the policy is interpreted as by AWS or as by MinIO; empty for AWS
   record Stored(long bucketId, BucketAccess access, Optional<Dialect> dialect) {
 
     Stored with(BucketAccess next) {
@@ -55,7 +55,8 @@ public final class AccessRules implements PolicyRules {
       return dialect == Dialect.MINIO;
     }
 
-    /// The part of the policy that applies to signed-in callers.
+    /// Returns the bucket policy as it applies to signed-in callers. In the MinIO dialect, it
+    /// doesn't apply to them at all.
     Policy forAccounts() {
       return usesMinioDialect() ? Policy.NONE : policy;
     }
@@ -145,12 +146,12 @@ public final class AccessRules implements PolicyRules {
     store(bucket, it -> it.with(change.apply(it.access)), auditEntry);
   }
 
-  /// Whether all nodes obey the dialect of a bucket.
+  /// Whether the cluster has been upgraded far enough that all nodes respect a bucket's dialect.
   boolean hasDialects() {
     return records.inForce(FeatureFormat.MOVES);
   }
 
-  /// Whether a bucket has a policy, or an ACL for others than its owner.
+  /// Whether a bucket has a policy, or an ACL that grants access to anyone but its owner.
   public boolean mayAdmitOthers(BucketName bucket) {
     BucketAccess access = of(bucket).access();
     return access.policy().isPresent() || access.acl().grantsToOthers();
@@ -183,8 +184,10 @@ public final class AccessRules implements PolicyRules {
     cache.clear();
   }
 
-  /// Drops each permission that a `Deny` may restrict. An account policy counts if it may apply
-  /// anywhere in the grant's folder, and a bucket policy if it may apply anywhere in the bucket.
+  /// Returns the caller with the grants that apply outside S3: adds those that its policies allow,
+  /// and drops each permission that a `Deny` may restrict. An account policy's `Deny` counts if it
+  /// may apply anywhere in the grant's folder, and a bucket policy's if it may apply anywhere in
+  /// the bucket.
   @Override
   public Caller outsideS3(Caller caller, AttachedPolicies.OfAccount attached) {
     Policy own = Policy.of(attached);

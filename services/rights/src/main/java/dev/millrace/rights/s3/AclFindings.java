@@ -28,8 +28,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
 
-/// Finds whom the ACLs of a bucket and its versions grant access to. All versions with the same
-/// grantee are combined into one finding.
+/// Finds whom the S3 access control lists (ACLs) of a bucket and its versions grant access to, as
+/// part of an access review. Each `AccessFinding` is one way to reach the files, together with an
+/// action that revokes it. All versions with the same grantee are combined into one finding.
 record AclFindings(BucketFindings.Scope scope, Catalog catalog, Files files) {
   /// The versions whose ACLs name one grantee.
   private record Tally(long count, ObjectKey first, Set<Right> rights) {
@@ -74,7 +75,10 @@ record AclFindings(BucketFindings.Scope scope, Catalog catalog, Files files) {
     return found;
   }
 
-  /// @param path empty for the bucket's own ACL
+  /// Builds the finding for one grantee.
+  ///
+  /// @param path the key or prefix that the access applies to; empty for the bucket's own ACL
+  /// @param end revokes the access
   private AccessFinding finding(
       Acl.Grantee to, Set<Right> rights, Optional<String> path, String detail, Runnable end) {
     BucketName bucket = scope.reviewTarget().bucket();

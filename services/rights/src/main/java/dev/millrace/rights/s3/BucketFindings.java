@@ -24,7 +24,9 @@ import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
-/// Finds the access that policies and ACLs give in a bucket. Thread-safe.
+/// The S3 part of an access review, which lists who can reach the files at a `ReviewTarget` (a
+/// bucket, or a path in it). It finds the access that policies and ACLs give. Each `AccessFinding`
+/// is one way in, together with an action that revokes it. Thread-safe.
 public record BucketFindings(
     Access access,
     Catalog catalog,
@@ -46,6 +48,9 @@ public record BucketFindings(
       boolean publicAccessOff,
       BiConsumer<String, UnaryOperator<BucketAccess>> change) {
     /// The reason why a public grant currently has no effect, if there is one.
+    ///
+    /// @param flag tests the setting of the bucket's public access block that disables this kind of
+    ///   grant
     Optional<String> suspended(Predicate<PublicAccessBlock> flag) {
       if (publicAccessOff) {
         return Optional.of("public access is off");
@@ -91,6 +96,8 @@ public record BucketFindings(
     return found;
   }
 
+  /// Sums up what the policy's `Allow` statements, or its `Deny` statements if `allows` is false,
+  /// say about a place. Returns empty if they don't affect it, or if it is in a system bucket.
   private static Optional<AccountRule> rule(
       String name, Policy policy, boolean allows, String described, ReviewTarget reviewTarget) {
     Set<Right> rights = new TreeSet<>();

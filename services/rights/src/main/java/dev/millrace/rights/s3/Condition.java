@@ -16,10 +16,15 @@ import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// One test in the `Condition` of a policy statement. Unknown operators and keys are rejected,
-/// because a `Deny` that used them would deny nothing.
+/// One test in the `Condition` of an S3 policy statement, such as that `aws:SourceIp` is within a
+/// network. Unknown operators and keys are rejected, because a `Deny` that used them would deny
+/// nothing.
 ///
-/// @param key in lower case, except for a tag's name
+/// @param key the request property to test, in lower case except for a tag's name
+/// @param operator the operator without its `Not`, its set prefix and its `IfExists` suffix
+/// @param ifExists whether the test passes when the request has no value for the key
+/// @param forAll whether every value in the request must pass (`ForAllValues:`), rather than just
+///   one
 record Condition(
     String key,
     String operator,
@@ -72,7 +77,10 @@ record Condition(
     };
   }
 
-  /// Whether the condition holds for the values that a request has for the key.
+  /// Whether the condition holds for a request.
+  ///
+  /// @param present the request's values for the key
+  /// @param variables expands the policy variables, such as `${aws:username}`, in a text
   boolean holds(List<String> present, UnaryOperator<String> variables) {
     if (operator.equals("Null")) {
       return values.stream().anyMatch(value -> Boolean.parseBoolean(value) == present.isEmpty());

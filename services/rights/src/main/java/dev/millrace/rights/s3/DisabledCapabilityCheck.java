@@ -13,8 +13,9 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/// Rejects the S3 requests that need a capability which an administrator has disabled, whatever
-/// permissions and policies allow. All rejections are ACCESS_DENIED. Thread-safe.
+/// Rejects S3 requests that need a capability that an administrator has disabled ("withheld"), such
+/// as destroying versions or making files public. This overrides whatever permissions and policies
+/// allow. All rejections are ACCESS_DENIED. Thread-safe.
 record DisabledCapabilityCheck(DisabledCapabilities disabledCapabilities) {
   /// An account that may not destroy versions can't grant these actions in a policy, because it
   /// could grant them to itself.
@@ -25,7 +26,9 @@ record DisabledCapabilityCheck(DisabledCapabilities disabledCapabilities) {
           S3Action.PUT_BUCKET_VERSIONING,
           S3Action.PUT_BUCKET_POLICY);
 
-  /// @param hasBytes whether the action names a version that is not a delete marker
+  /// Checks that an action needs no disabled capability.
+  ///
+  /// @param hasBytes whether the action refers to a version that is not a delete marker
   void ofAction(Caller caller, S3Action action, BooleanSupplier hasBytes) {
     if (action == S3Action.PUT_LIFECYCLE_CONFIGURATION
         || (action == S3Action.DELETE_OBJECT_VERSION

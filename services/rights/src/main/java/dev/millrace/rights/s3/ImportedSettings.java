@@ -37,8 +37,12 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Copies a source bucket's settings during an import. A setting is changed only if it is unset, or
-/// still has the value from an earlier import. Thread-safe.
+/// Copies a bucket's settings, such as its policy and lifecycle rules, during an import from
+/// another S3 server. A setting is changed only if it is unset, or still has the value from an
+/// earlier import. Thread-safe.
+///
+/// An import from MinIO may also switch the bucket's dialect, which says whether its policy and ACL
+/// headers follow AWS or MinIO semantics.
 public record ImportedSettings(Access access, S3Guard s3, AccessRules rules, Records records) {
   /// The state that imports have left in a bucket, keyed by the bucket's name.
   ///
@@ -157,8 +161,12 @@ public record ImportedSettings(Access access, S3Guard s3, AccessRules rules, Rec
         && rules.hasDialects();
   }
 
-  /// Whether a change could remove, lock or publish other files. An imported policy keeps following
-  /// its source, because a change there may take access away.
+  /// Whether changing a setting could remove, lock or publish files that were not imported.
+  /// Updating a policy that was itself imported doesn't count, because the change at the source may
+  /// take access away.
+  ///
+  /// @param here the digest of the setting in Millrace
+  /// @param there the digest of the setting at the source
   private static boolean endangersOthers(BucketSetting setting, String here, String there) {
     return switch (setting) {
       case LIFECYCLE_RULES, SUSPENDED_VERSIONING, DEFAULT_RETENTION ->

@@ -29,11 +29,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 
-/// Handles the [ImportOperations] that compare and repair the versions of a key. Thread-safe.
+/// Handles the [ImportOperations] that an import from another S3 server uses to make a key's
+/// version history match the source. They list the history, add delete markers, make a version
+/// current, and set its tags and lock. Thread-safe.
 ///
 /// @param files returns an administrator's file access
 public record ImportedVersions(Catalog catalog, Function<Caller, Files> files, Audit audit) {
-  /// Most keys have few versions, and the rest of a listed page belongs to other keys.
+  /// The first page is small because most keys have few versions, and the rest of a listed page
+  /// would belong to other keys.
   private static final int FIRST_PAGE_ENTRIES = 16;
 
   private static final int PAGE_ENTRIES = 200;
@@ -83,6 +86,7 @@ public record ImportedVersions(Catalog catalog, Function<Caller, Files> files, A
     }
   }
 
+  /// Returns the settings with versioning and object lock turned on where the import needs them.
   private static BucketSettings meeting(ImportNeeds needs, BucketSettings settings) {
     BucketSettings enabled = settings.with(BucketSettings.Versioning.ENABLED);
     if (needs.locks()) {

@@ -16,7 +16,9 @@ import dev.millrace.model.catalog.ObjectCondition;
 import dev.millrace.records.Handlers;
 import java.util.function.Function;
 
-/// Handles the two [ImportOperations] that the command line of release 0.2 calls.
+/// Handles the two [ImportOperations] that the command line of release 0.2 calls when it imports
+/// from another S3 server: one creates the target bucket, and the other adds a delete marker to a
+/// key.
 public final class Imports {
   private Imports() {}
 

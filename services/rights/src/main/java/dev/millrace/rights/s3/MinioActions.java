@@ -8,8 +8,10 @@ import java.util.stream.Stream;
 final class MinioActions {
   private MinioActions() {}
 
-  /// Returns the actions through which a statement allows or denies `action`. MinIO has no ACLs, so
-  /// ACL actions require access to the bucket policy.
+  /// Returns the actions that a MinIO statement can name in order to allow or deny `action`. MinIO
+  /// has no ACLs, so ACL actions require access to the bucket policy.
+  ///
+  /// @param allows true for an `Allow` statement, false for a `Deny`
   static Stream<S3Action> checked(S3Action action, boolean allows) {
     return switch (action) {
       case GET_OBJECT_VERSION -> Stream.of(S3Action.GET_OBJECT);
@@ -32,8 +34,9 @@ final class MinioActions {
     };
   }
 
-  /// The actions that MinIO checks in the policy of a bucket. There `DeleteObjectVersion` has no
-  /// effect, and naming `GetObjectVersion` also names `GetObject`.
+  /// Returns the actions to look for in a statement of a bucket policy, as MinIO does. In a bucket
+  /// policy, `DeleteObjectVersion` has no effect, and naming `GetObjectVersion` also covers
+  /// `GetObject`.
   static Stream<S3Action> inBucketPolicy(S3Action action, Policy.Statement statement) {
     Policy.Choice named = statement.actions();
     boolean byVersion = !named.negated() && named.values().contains("s3:getobjectversion");

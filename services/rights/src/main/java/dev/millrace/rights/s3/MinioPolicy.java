@@ -18,8 +18,9 @@ import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// Translates a MinIO policy into the language of [Policy#ofAccount]. Where an exact translation is
-/// impossible, an `Allow` is dropped and a `Deny` is widened. Not thread-safe. See decision 109.
+/// Translates a policy written for MinIO into the AWS-style language that [Policy#ofAccount]
+/// parses. Where an exact translation is impossible, an `Allow` is dropped and a `Deny` is widened,
+/// and each such difference is reported. Not thread-safe. See decision 109.
 final class MinioPolicy {
   private static final Set<String> FIELDS =
       Set.of("Sid", "Effect", "Action", "NotAction", "Resource", "Condition");
@@ -33,13 +34,15 @@ final class MinioPolicy {
           "s3:PutObjectFanOut",
           "s3:ResetBucketReplicationState");
 
-  /// The condition keys that have the same values at both servers.
+  /// The condition keys that have the same values in MinIO and in Millrace.
   private static final Pattern CONDITION_KEY =
       Pattern.compile(
           "aws:(SourceIp|SecureTransport|Referer|UserAgent|CurrentTime|EpochTime)"
               + "|s3:(prefix|delimiter|max-keys|(Existing|Request)ObjectTag/.+|x-amz-server-side-encryption.*)");
 
-  /// MinIO matches a pattern against `BUCKET/`, and a plain name also against `BUCKET`.
+  /// Recognizes the resources that MinIO applies to a bucket itself, such as `photos`, `pho*` and
+  /// `photos/*`. MinIO matches a wildcard pattern against `BUCKET/`, and a plain name also against
+  /// `BUCKET`.
   private static final Pattern OF_BUCKETS = Pattern.compile("[^/*?]+|[^/]*\\*|[^/]+/\\**");
 
   private final ObjectNode result = JsonNodeFactory.instance.objectNode();
@@ -100,8 +103,8 @@ final class MinioPolicy {
     return isServed(pattern) || PolicyCheck.isOnlyAtAws(pattern) || ONLY_AT_MINIO.contains(pattern);
   }
 
-  /// Whether a pattern matches an action that Millrace supports. That includes Millrace's own
-  /// action name, so that a translated policy can be translated again.
+  /// Whether a pattern matches an action that Millrace supports. That includes `s3:tagnewobject`,
+  /// which only Millrace has, so that a translated policy can be translated again.
   private static boolean isServed(String pattern) {
     return pattern.equals(Policy.TAG_NEW_OBJECT)
         || Stream.of(S3Action.values()).anyMatch(it -> matches(pattern, it));
@@ -145,7 +148,9 @@ final class MinioPolicy {
         head,
         actions.stream().filter(MinioActions::byObject),
         resources.stream().filter(it -> it.matches("(?s).*(\\*.*|/.+)")));
-    // A wildcard within the name of a bucket would also match a part of a key.
+    // These actions apply to objects here, but MinIO authorizes them by bucket, so the resource
+    // becomes `BUCKET/*`. An Allow skips bucket patterns with a wildcard inside the name, which
+    // could then also match part of a key.
     write(
         head,
         actions.stream().filter(it -> it.need().onObject() && !MinioActions.byObject(it)),
@@ -162,7 +167,8 @@ final class MinioPolicy {
         .anyMatch(it -> (named.isEmpty() || has(named, it)) && !has(excepted, it));
   }
 
-  /// At MinIO, naming `GetObjectVersion` also names `GetObject`.
+  /// Whether the patterns cover the action. In MinIO, naming `GetObjectVersion` also covers
+  /// `GetObject`.
   private static boolean has(List<String> patterns, S3Action action) {
     return patterns.stream().anyMatch(it -> matches(it, action))
         || (action == S3Action.GET_OBJECT && patterns.contains("s3:GetObjectVersion"));
@@ -217,7 +223,8 @@ final class MinioPolicy {
     } catch (MillraceException _) {
       return false;
     }
-    // MinIO fails NumericNotEquals for a missing value, and AWS passes it.
+    // If the request lacks the value, NumericNotEquals is false in MinIO but true in AWS, so it
+    // can't be translated.
     return CONDITION_KEY.matcher(key).matches()
         && !operator.contains("NumericNot")
         && values.stream().noneMatch(MinioPolicy::hasUnknownVariable);

@@ -22,8 +22,9 @@ import java.io.InputStream;
 import java.util.List;
 import java.util.Optional;
 
-/// The [Files] of an [S3Permit]. The calls that no S3 handler needs are always refused.
-/// Thread-safe.
+/// The [Files] that the handler of an S3 request sees. Each call is forwarded only if the request's
+/// [S3Permit] shows that a matching S3 action was authorized. Calls that no S3 handler needs are
+/// always refused. Thread-safe.
 record PermittedFiles(S3Permit permit) implements Files {
   @Override
   public ObjectStore objects() {
@@ -43,7 +44,8 @@ record PermittedFiles(S3Permit permit) implements Files {
     return info;
   }
 
-  /// A policy can allow one prefix and deny a longer one, so only the same prefix is covered.
+  /// Requires that exactly this prefix was authorized, because a policy can allow one prefix and
+  /// deny a longer one.
   @Override
   public ListPage list(ListRequest request) {
     S3Action action = request.allVersions() ? S3Action.LIST_BUCKET_VERSIONS : S3Action.LIST_BUCKET;

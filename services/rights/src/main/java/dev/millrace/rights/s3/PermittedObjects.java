@@ -53,7 +53,8 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
-/// The [ObjectStore] of an [S3Permit]. Each method lists the actions that authorize it.
+/// The [ObjectStore] that the handler of an S3 request sees. Each method lists the S3 actions that
+/// authorize it, and forwards the call only if the request's [S3Permit] includes one of them.
 /// Thread-safe.
 record PermittedObjects(S3Permit permit) implements ObjectStore {
   private static ObjectStore objects(Millrace backend) {
@@ -159,7 +160,8 @@ record PermittedObjects(S3Permit permit) implements ObjectStore {
 
   @Override
   public Found find(ObjectRef ref) {
-    // A retried completion looks up the version that the first one created.
+    // When the completion of a multipart upload is retried, it looks up the version that the first
+    // try created. Permission to write is enough for that.
     Millrace backend =
         permit.madeByUpload(ref)
             ? permit.onKey(ref.bucket(), ref.key().value(), PUT_OBJECT)

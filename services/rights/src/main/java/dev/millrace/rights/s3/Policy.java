@@ -31,7 +31,7 @@ import java.util.stream.Stream;
 record Policy(List<Statement> statements) {
   static final Policy NONE = new Policy(List.of());
 
-  /// Stands for a principal that is not an account here.
+  /// The account id used for a principal that has no account in Millrace. It matches no caller.
   static final String NO_ONE = "-";
 
   /// An action that covers only the tags sent with a put, which MinIO allows every writer to set.
@@ -81,8 +81,8 @@ record Policy(List<Statement> statements) {
               || (action == S3Action.TAG_NEW_OBJECT && pattern.equals(TAG_NEW_OBJECT)));
     }
 
-    /// The actions that this statement may apply to at a place, assuming that all its conditions
-    /// hold.
+    /// The actions that this statement may apply to at `place` (a bucket, or a path in it),
+    /// assuming that all its conditions hold.
     Stream<S3Action> actionsAt(ReviewTarget reviewTarget) {
       boolean onBucket =
           resources.has(pattern -> Wildcards.match(pattern, reviewTarget.bucket().value()));
@@ -102,7 +102,7 @@ record Policy(List<Statement> statements) {
     }
 
     /// Whether the statement lets in callers that it does not name. Unlike [#isPublic], which
-    /// follows AWS, this also holds when they must come from certain addresses.
+    /// follows AWS, this is true even if a condition limits those callers to certain addresses.
     boolean isOpen() {
       return allows
           && principals.values.contains("*")
@@ -111,7 +111,8 @@ record Policy(List<Statement> statements) {
 
     boolean applies(
         Caller caller, S3Action action, String resource, Function<String, List<String>> context) {
-      // No key has a NUL, so for an anonymous caller the variable matches nothing.
+      // For an anonymous caller, the user name variable becomes a NUL, which no key contains, so it
+      // matches nothing.
       UnaryOperator<String> variables =
           text -> text.replace(USER_NAME, caller.signedIn() ? caller.name() : "\0");
       return isAbout(caller)
@@ -127,14 +128,17 @@ record Policy(List<Statement> statements) {
     }
   }
 
-  /// The `Deny` statements that may apply to a caller outside S3. The HTTPS condition is the only
-  /// one that can be evaluated there.
+  /// The `Deny` statements that may apply to a caller that uses an interface other than S3. The
+  /// HTTPS condition is the only one that can be evaluated there, so all others are assumed to
+  /// hold.
   Stream<Statement> denials(Caller caller) {
     return statements.stream()
         .filter(it -> !it.allows && it.isAbout(caller))
         .filter(it -> !(caller.confidential() && it.onlyWithoutHttps()));
   }
 
+  /// Whether the resources may match an object at `place`. A user name variable is assumed to take
+  /// whichever value gives a match.
   static boolean reachesObjects(Choice resources, ReviewTarget reviewTarget) {
     String name = reviewTarget.bucket() + "/" + reviewTarget.prefix();
     if (resources.negated()) {
@@ -176,7 +180,8 @@ record Policy(List<Statement> statements) {
                 text -> resource(bucket, text)));
   }
 
-  /// Spells MinIO's field `ID` as AWS does. A node of release 0.2 can read only that.
+  /// Renames MinIO's field `ID` to AWS's `Id`, the only spelling that a node of release 0.2 can
+  /// read.
   static String withStandardId(String json) {
     return json.replaceFirst("([{,]\\s*)\"ID\"(?=\\s*:)", "$1\"Id\"");
   }
@@ -189,7 +194,7 @@ record Policy(List<Statement> statements) {
     return ofAccount(json);
   }
 
-  /// Reads all policies of an account as one.
+  /// Parses all the policies of an account and merges them into one.
   static Policy of(AttachedPolicies.OfAccount attached) {
     return new Policy(
         attached.policies().stream()
@@ -197,7 +202,8 @@ record Policy(List<Statement> statements) {
             .toList());
   }
 
-  /// Reads a policy of an account or a group. It is written like that of a key.
+  /// Parses a policy of an account or a group. Like an access key's policy, it has no principals
+  /// and can name any bucket.
   static Policy ofAccount(String json) {
     return parse(
         json,

@@ -11,9 +11,11 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Detects `Deny` statements that can never match, and so protect less than they appear to. Pure.
+/// Detects `Deny` statements in an S3 policy that can never match, and so protect less than they
+/// appear to. An example is a `Deny` of `s3:GetObject` on `BUCKET` instead of `BUCKET/*`. Pure.
 final class PolicyCheck {
-  /// Actions that AWS has and Millrace doesn't. Denying them misleads nobody.
+  /// Bucket settings that AWS has and Millrace doesn't, each with a `Get` and a `Put` action. A
+  /// `Deny` of these actions is accepted, because it misleads nobody.
   private static final List<String> ONLY_AT_AWS =
       List.of(
           """
@@ -23,6 +25,7 @@ final class PolicyCheck {
           """
               .split(" ", -1));
 
+  /// Actions on objects that AWS has and Millrace doesn't.
   private static final List<String> ON_OBJECTS_AT_AWS =
       List.of(
           """
@@ -107,7 +110,8 @@ final class PolicyCheck {
   private static boolean reaches(
       Policy.Choice resources, boolean objects, Optional<BucketName> bucket) {
     if (resources.negated()) {
-      // No key or bucket has a NUL, so only a pattern for all of them matches one.
+      // Probe with a name that contains a NUL. No real key or bucket has one, so only a pattern
+      // that covers every name can match it.
       String any = bucket.map(BucketName::value).orElse("\0") + (objects ? "/\0" : "");
       return resources.has(
           pattern -> (!objects || pattern.endsWith("*")) && Wildcards.match(pattern, any));

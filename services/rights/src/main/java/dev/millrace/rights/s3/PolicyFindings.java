@@ -23,8 +23,10 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/// Finds whom a bucket policy grants access to. It assumes that every condition holds, so it errs
-/// on the side of reporting too much.
+/// Finds whom a bucket policy grants access to, as part of an access review of a `ReviewTarget` (a
+/// bucket, or a path in it). Each `AccessFinding` is one way to reach the files, together with an
+/// action that revokes it. The search assumes that every condition holds, so it errs on the side of
+/// reporting too much.
 final class PolicyFindings {
   private PolicyFindings() {}
 
@@ -130,7 +132,8 @@ final class PolicyFindings {
         .collect(Collectors.toSet());
   }
 
-  /// A caller that can change who has access counts as able to share.
+  /// Maps an S3 action to the Millrace permission that it amounts to, if any. An action that can
+  /// change who has access counts as sharing.
   private static Stream<Right> rightsOf(S3Action action) {
     return switch (action.need()) {
       case ACCOUNT, ANY_RIGHT -> Stream.empty();

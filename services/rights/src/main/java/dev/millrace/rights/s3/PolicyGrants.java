@@ -12,8 +12,9 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/// Converts an account's policies to grants, for the frontends that can't evaluate policies. Only
-/// unconditional access to a whole bucket or folder is converted. Pure.
+/// Converts an account's S3 policies to grants (Millrace's own permissions on a bucket or folder),
+/// for the interfaces other than S3, which can't evaluate policies. Only unconditional access to a
+/// whole bucket or folder is converted. Pure.
 record PolicyGrants(Policy policy) {
   private static final Map<Right, S3Action> ACTIONS =
       Map.of(
@@ -55,7 +56,8 @@ record PolicyGrants(Policy policy) {
         : Optional.empty();
   }
 
-  /// Whether the policy allows listing a folder, which the read permission includes.
+  /// Whether the policy allows listing a folder. A read grant includes listing, so it is given only
+  /// if this holds.
   private boolean lists(BucketName bucket, String folder) {
     return policy.statements().stream()
         .filter(it -> it.allows() && it.has(S3Action.LIST_BUCKET))

@@ -35,11 +35,14 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Updates a bucket policy that spells out the old name of moved files, and reports the policies
-/// and ACLs that will treat those files differently afterwards.
+/// Updates S3 bucket policies when files are moved or renamed. If a resource pattern in a policy
+/// spells out the old name, it is rewritten: moving `lab/a/` to `lab/b/` turns `lab/a/*` into
+/// `lab/b/*`. Before the move, `plan` warns about the other policies and ACLs that will treat the
+/// files differently afterwards.
 ///
-/// A pattern moves under the same conditions as a grant, and only within its bucket. A restricting
-/// pattern covers both names until the last file has moved. Thread-safe.
+/// A pattern is rewritten under the same conditions as an account's grant is moved, and only if the
+/// files stay in their bucket. A pattern that restricts access covers both the old and the new name
+/// until the last file has moved. Thread-safe.
 public record PolicyMoves(Catalog catalog, AccessRules rules, Accounts accounts, Audit audit)
     implements MoveParticipant {
 
@@ -54,10 +57,11 @@ public record PolicyMoves(Catalog catalog, AccessRules rules, Accounts accounts,
     }
   }
 
-  /// A pattern that starts with the name of a move's source.
+  /// A pattern that starts with the exact name of a file or folder that is being moved.
   ///
   /// @param from the file, or the folder in which the pattern's wildcards start
-  /// @param moved the pattern for the new name
+  /// @param to the new name of `from`
+  /// @param moved the pattern, rewritten for the new name
   private record Exact(KeyScope from, KeyScope to, String moved) {}
 
   @Override
@@ -144,8 +148,8 @@ public record PolicyMoves(Catalog catalog, AccessRules rules, Accounts accounts,
         .anyMatch(it -> it.bucket().equals(bucket) && reaches(pattern, it));
   }
 
-  /// Whether a pattern may match a file under only one of its two names. If in doubt, the result is
-  /// true.
+  /// Whether a pattern may match a moved file under its old name but not under its new name, or the
+  /// other way round. If in doubt, the result is true.
   private static boolean differs(String pattern, Renamed rename) {
     String common =
         KeyPaths.commonParent(Stream.of(rename.from().toString(), rename.to().toString()));
@@ -180,7 +184,7 @@ public record PolicyMoves(Catalog catalog, AccessRules rules, Accounts accounts,
         .map(to -> new Exact(from, to, patterns.head() + to.path() + key.substring(path.length())));
   }
 
-  /// A text up to its first wildcard or variable.
+  /// Returns the part of `text` before its first wildcard or policy variable.
   private static String literal(String text) {
     return text.replaceFirst("(?s)([*?]|\\$\\{).*", "");
   }

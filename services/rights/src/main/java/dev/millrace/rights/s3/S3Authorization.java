@@ -17,14 +17,15 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/// Authorizes one attempted S3 action. A `Deny` in any policy rejects it. Otherwise the caller's
-/// permissions, an `Allow` or an ACL must allow it, and so must the limit and the policy of the
-/// caller's key. Not thread-safe.
+/// Decides whether one attempted S3 action is authorized. A `Deny` in any policy rejects it.
+/// Otherwise it must be allowed by the caller's Millrace permissions, by an `Allow` in a policy, or
+/// by an ACL. The caller's access key can narrow this further, through its own policy and its limit
+/// (a restriction to certain permissions and paths). Not thread-safe.
 final class S3Authorization {
   private static final String EXISTING_TAG = "s3:existingobjecttag/";
 
-  /// A policy can't deny these actions to the bucket's owners, so that they can't lock themselves
-  /// out.
+  /// The actions that manage a bucket policy. That policy can't deny them to the bucket's owners,
+  /// so that they can't lock themselves out.
   private static final Set<S3Action> ON_POLICY =
       EnumSet.of(
           S3Action.GET_BUCKET_POLICY, S3Action.PUT_BUCKET_POLICY, S3Action.DELETE_BUCKET_POLICY);
@@ -67,6 +68,8 @@ final class S3Authorization {
     this.nowMillis = nowMillis;
   }
 
+  /// Whether the caller counts as an owner of the bucket, which means having every permission on
+  /// all of it.
   static boolean owns(Caller caller, BucketName bucket) {
     return Stream.of(Right.values()).allMatch(right -> caller.may(right, bucket, ""));
   }
@@ -132,6 +135,8 @@ final class S3Authorization {
             && !(it.isOpen() && bounds.publicAccessOff.getAsBoolean()));
   }
 
+  /// Whether the bucket policy has a statement of this kind that applies to the attempt. If the
+  /// bucket follows MinIO's semantics, its policy applies only to anonymous callers.
   private boolean inBucketPolicy(Predicate<Policy.Statement> kind) {
     if (!rules.usesMinioDialect()) {
       return applies(rules.policy(), kind);

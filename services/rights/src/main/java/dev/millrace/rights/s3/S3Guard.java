@@ -48,15 +48,20 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Authorizes S3 requests. A request that the caller's permissions or a policy allows needs no
-/// catalog query. Thread-safe. See decision 63.
+/// Authorizes S3 requests against the caller's Millrace permissions, policies and ACLs. An S3
+/// handler describes the action that it wants to perform as an `Attempt`, and gets back a
+/// [S3Permit]: a view of the store that allows only that action. Each bucket has a *dialect*, which
+/// says whether its policy is interpreted as AWS or as MinIO would.
+///
+/// A request that the caller's permissions or a policy allows needs no catalog query. Thread-safe.
+/// See decision 63.
 public final class S3Guard implements S3Access {
   /// Users with this many grants can't create more buckets. It is half of an account's limit, so
   /// that administrators can still add grants.
   private static final int MAX_GRANTS_BEFORE_NEW_BUCKET = 100;
 
-  /// Handlers try these actions to learn what a response may include, so a denial isn't audited as
-  /// the caller's doing.
+  /// Handlers try these actions only to find out what they may include in a response. The caller
+  /// didn't ask for them, so a denial isn't written to the audit log.
   private static final Set<S3Action> PROBES =
       EnumSet.of(S3Action.GET_OBJECT_RETENTION, S3Action.GET_OBJECT_LEGAL_HOLD);
 
@@ -98,8 +103,8 @@ public final class S3Guard implements S3Access {
     dialect = ofGateway;
   }
 
-  /// Sets a step that may create buckets. It runs before buckets are listed, removed or reported
-  /// missing.
+  /// Sets a callback that discovers buckets and may create them. It runs before buckets are listed,
+  /// removed or reported missing.
   public void findBucketsWith(Runnable step) {
     findBuckets = step;
   }
@@ -335,8 +340,10 @@ public final class S3Guard implements S3Access {
     };
   }
 
-  /// Whether permission to read the object is sufficient. It is for the tags of a copy's source
-  /// under MinIO's policies, and for the `null` version while that is the current one.
+  /// Whether a denied attempt can be authorized as an ordinary `GetObject` instead. This applies in
+  /// two cases: reading the tags of a copy's source when the bucket has the MinIO dialect or the
+  /// account has policies, and reading the version with the id `null` while it is the current
+  /// version.
   private boolean isPlainRead(Caller caller, Attempt attempt) {
     return switch (attempt.action()) {
       case GET_OBJECT_TAGGING, GET_OBJECT_VERSION_TAGGING ->

@@ -30,9 +30,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The restricted view of Millrace that the handler of one S3 request gets. It forwards a call only
-/// if the guard has authorized an attempt that covers it, and rejects all others with
-/// ACCESS_DENIED. Thread-safe.
+/// The restricted view of Millrace that the handler of one S3 request gets. Before the handler
+/// acts, `S3Guard` authorizes an `Attempt`: one S3 action on one bucket or key. The permit forwards
+/// only the calls that an authorized attempt covers, and rejects all others with ACCESS_DENIED.
+/// Thread-safe.
 ///
 /// A request may need several attempts: a copy, for example, reads one object and writes another.
 /// Each further attempt yields a new permit that includes the earlier one.
@@ -209,6 +210,6 @@ final class S3Permit implements Millrace {
 
   @Override
   public void close() {
-    // The node closes the engine.
+    // There is nothing to close here: the node owns the backend and closes it.
   }
 }

@@ -6,10 +6,12 @@ import dev.millrace.records.Kind;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The records of which jobs used unverified output from which volunteers. They outlive a
-/// volunteer's token, and are deleted after their job's record.
+/// The catalog records of which jobs used unverified output from which volunteers (PCs that run
+/// tasks without joining the cluster). They are used to find the affected results if a volunteer is
+/// suspended. They outlive a volunteer's token, and are deleted after their job's record.
 final class UncheckedJobs {
-  /// The volunteers that computed a job's unverified pieces, stored under the job's id.
+  /// The volunteers whose task results a job used without verifying them, stored under the job's
+  /// id.
   ///
   /// @param volunteers the volunteers' ids
   /// @param certain false for a job from release 0.2, which didn't record its volunteers

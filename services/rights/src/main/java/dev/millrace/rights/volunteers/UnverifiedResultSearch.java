@@ -33,7 +33,9 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/// Finds current files that contain unverified output from a suspended volunteer. It runs on the
+/// Finds current files that contain unverified output from a suspended volunteer, and reports them
+/// as health problems and alerts. A volunteer is a PC that runs tasks without joining the cluster,
+/// and it is suspended when one of its results turns out to be wrong. This class runs on the
 /// leader. Thread-safe.
 ///
 /// For each suspended volunteer, it cycles through the [index of its jobs][UncheckedJobs], one page
@@ -152,6 +154,8 @@ public final class UnverifiedResultSearch {
     return alerts;
   }
 
+  /// Advances the search for each suspended volunteer by one page.
+  ///
   /// @return whether a search has more to do
   private synchronized boolean advance() {
     boolean pending = false;

@@ -37,13 +37,15 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/// The operations by which administrators invite volunteers, and decide what they may see.
-/// Thread-safe.
+/// The operations with which administrators invite, list and revoke volunteers, and choose the
+/// buckets whose files volunteers may process. A *volunteer* is a PC that contributes spare CPU
+/// time to jobs without joining the cluster. Thread-safe.
 public final class VolunteerAdmin {
   private static final int MAX_VOLUNTEERS = 500;
   private static final int SECRET_BYTES = 20;
 
-  /// A presence older than this means that its gateway stopped without updating it.
+  /// A volunteer counts as offline if its connection record hasn't been renewed for this long,
+  /// which means that its gateway stopped without updating the record.
   private static final long STALE_MILLIS = VolunteerRecords.PRESENCE_MILLIS * 5 / 2;
 
   private final VolunteerRecords volunteers;
@@ -76,7 +78,8 @@ public final class VolunteerAdmin {
     return volunteers;
   }
 
-  /// Sets the certificate fingerprint to give to volunteers, once this gateway is listening.
+  /// Sets the source of the TLS certificate fingerprint that invitations include. It is called once
+  /// this gateway is listening.
   public void showCertificate(Supplier<Fingerprint> shown) {
     fingerprint = () -> Optional.of(shown.get().text().replace(":", ""));
   }

@@ -33,9 +33,13 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The volunteer records that balancers and gateways read and write. Balancers may use the kinds
-/// whose names start with `job`. A volunteer has a reputation for as long as its token is valid.
-/// Thread-safe.
+/// The catalog records about volunteers, which are PCs that contribute CPU time to jobs without
+/// joining the cluster. They hold each volunteer's token, its current connection (*presence*), and
+/// its *reputation*: how its results have fared when they were checked. The reputation exists for
+/// as long as the token is valid.
+///
+/// Gateways use all these records, while balancers (job schedulers) may use only the kinds whose
+/// names start with `job`. Thread-safe.
 public final class VolunteerRecords implements VolunteerLedger {
   private static final Logger LOG = LoggerFactory.getLogger(VolunteerRecords.class);
 
@@ -55,7 +59,8 @@ public final class VolunteerRecords implements VolunteerLedger {
 
   /// A gateway's public address and the fingerprint of its certificate, stored under its node's id.
   public record GatewayAddress(String url, Optional<String> fingerprint) {
-    /// Volunteers get a fingerprint only with an HTTPS address.
+    /// Returns the address to give to volunteers. It includes the fingerprint only if the URL uses
+    /// HTTPS.
     GatewayAddress forVolunteers() {
       return url.startsWith("https:") ? this : new GatewayAddress(url, Optional.empty());
     }
@@ -182,8 +187,9 @@ public final class VolunteerRecords implements VolunteerLedger {
     return now;
   }
 
-  /// Records which volunteers computed a job's unverified pieces. This replaces the record from any
-  /// earlier attempt to publish the job, which may have used other pieces.
+  /// Records which volunteers computed parts of a job's result that were never verified. This
+  /// replaces the record from any earlier attempt to publish the job's result, which may have used
+  /// other parts.
   @Override
   public void noteUnchecked(JobId job, Set<VolunteerId> volunteers) {
     List<String> ids = volunteers.stream().map(VolunteerId::toString).sorted().toList();
@@ -197,7 +203,8 @@ public final class VolunteerRecords implements VolunteerLedger {
     }
   }
 
-  /// The histories of all volunteers that were ever suspended.
+  /// Returns the history record of every volunteer that was ever suspended. It first writes the
+  /// record for any suspended volunteer that doesn't have one yet.
   List<Row<History>> suspended() {
     Map<VolunteerId, VolunteerReputation> reputations = reputations();
     Map<String, Row<History>> known = histories();
@@ -256,8 +263,9 @@ public final class VolunteerRecords implements VolunteerLedger {
     return records.get(GATEWAYS, gateway.toString()).map(Row::value);
   }
 
-  /// Records the address of a gateway, for volunteers and for logins that fail over. Returns the
-  /// addresses of all gateways, or none if there is no volunteer to tell.
+  /// Records a gateway's address, so that volunteers and logged-in clients can fail over to it.
+  /// Returns the addresses of all gateways to pass on to volunteers, or an empty list if there are
+  /// no volunteers.
   public List<GatewayAddress> advertise(NodeId gateway, Supplier<GatewayAddress> address) {
     boolean hasVolunteers = !records.list(TOKENS, "", Optional.empty(), 1).entries().isEmpty();
     if (hasVolunteers || records.inForce(FeatureFormat.RELEASE_07)) {

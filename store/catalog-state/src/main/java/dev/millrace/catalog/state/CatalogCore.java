@@ -18,11 +18,12 @@ import java.util.function.Supplier;
 /// entries on the tables, in order. A command that has an id is executed only once. Not
 /// thread-safe.
 ///
-/// Each command is decided against the state left by the preceding commands, including those in the
-/// same entry ([Overlay]). A refused command changes nothing, except the count of stale commands.
-/// The entry's changes and its index are then written atomically. Execution is deterministic: the
-/// same entries on the same tables produce byte-identical tables and results, on every node and
-/// every time.
+/// Each command is decided (checked, and turned into a list of changes) against the state left by
+/// the preceding commands, including those in the same entry ([Overlay]). A refused command changes
+/// nothing, except for the counter of commands from a balancer that is no longer the primary. The
+/// entry's changes and its index are then written atomically. Execution is deterministic: the same
+/// entries on the same tables produce byte-identical tables and results, on every node and every
+/// time.
 public final class CatalogCore {
   private final CatalogTables tables;
 
@@ -54,8 +55,8 @@ public final class CatalogCore {
     return Math.max(rows.last(Rows.Counter.TIME), rows.last(Rows.Counter.PEAK_TIME));
   }
 
-  /// The feature format in force: the highest of any executed entry, or the newest format if none
-  /// has been recorded.
+  /// Returns the feature format (the version of the stored data) that is in force: the highest of
+  /// any executed entry, or the newest format if none has been recorded.
   public static int format(CatalogView view) {
     long noted = new Rows(view).last(Rows.Counter.FORMAT);
     return noted == 0 ? EntryCodec.FORMAT : Math.toIntExact(noted);

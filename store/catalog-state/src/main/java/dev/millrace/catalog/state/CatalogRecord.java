@@ -28,7 +28,8 @@ sealed interface CatalogRecord {
 
   record BucketRemoved(Bucket bucket) implements CatalogRecord {}
 
-  /// The usage totals for quotas are extended to the next batch of older versions.
+  /// The usage totals for quotas are extended to cover the next batch of versions that were stored
+  /// before usage was counted.
   record UsageCounted() implements CatalogRecord {}
 
   /// A version is added as the newest of its key, and its chunks each gain a reference.
@@ -66,7 +67,8 @@ sealed interface CatalogRecord {
 
   record RegistrySet(StoredRegistry registry) implements CatalogRecord {}
 
-  /// General records are written or deleted.
+  /// Records of the catalog's general-purpose key-value store (`StoredRecord`) are written or
+  /// deleted.
   record RecordsChanged(List<RecordChange> changes) implements CatalogRecord {}
 
   /// A new or changed job.
@@ -78,10 +80,12 @@ sealed interface CatalogRecord {
   /// A new job reads these versions, which keeps the records of the jobs that produced them alive.
   record SourcesRead(JobId id, List<SourceRecords.Source> sources) implements CatalogRecord {}
 
-  /// A job loses its history, and the parts that later jobs could reuse.
+  /// A job's attempt history is removed, together with the parts of its result that later jobs
+  /// could reuse.
   record JobRedacted(JobId id) implements CatalogRecord {}
 
-  /// The job index is extended to the next batch of older jobs.
+  /// The job index is extended to cover the next batch of jobs that were created before the index
+  /// existed.
   record JobsIndexed() implements CatalogRecord {}
 
   /// Parts of a job's result become available for reuse. Among jobs with the same program and
@@ -91,10 +95,11 @@ sealed interface CatalogRecord {
   /// A job's result is recorded for reuse under this key.
   record ResultRecorded(Sha256 key, RecordedResult result) implements CatalogRecord {}
 
-  /// A job holds a reference to the chunks of one of its inputs until it ends.
+  /// A job holds a reference to the chunks of one of its inputs, so that they aren't freed before
+  /// the job ends.
   record InputHeld(JobId id, int input, List<ChunkId> chunks) implements CatalogRecord {}
 
-  /// Attempts of a job are new or have changed.
+  /// Task attempts are added to a job's history, or updated in it.
   record HistoryChanged(JobId id, JobHistory change) implements CatalogRecord {}
 
   /// A task's result is recorded, and its chunks each gain a reference.

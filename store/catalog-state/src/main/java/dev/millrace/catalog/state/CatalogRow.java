@@ -12,7 +12,7 @@ import dev.millrace.wire.catalog.RowCodec;
 import java.util.Arrays;
 import java.util.Optional;
 
-/// A row of a table, as a backup keeps it.
+/// A raw row of one of the catalog's tables, in the form in which a backup stores it.
 @SuppressWarnings("ArrayRecordComponent") // millions are read, and none is compared
 public record CatalogRow(Table table, byte[] key, byte[] value) {
 
@@ -26,7 +26,7 @@ public record CatalogRow(Table table, byte[] key, byte[] value) {
     return table == Table.JOBS ? Optional.of(RowCodec.job(value)) : Optional.empty();
   }
 
-  /// The general record in a row that holds one.
+  /// Decodes the row as a record of the catalog's general-purpose key-value store, if it holds one.
   public Optional<StoredRecord> record() {
     return table == Table.META ? RecordRows.parse(key, value) : Optional.empty();
   }

@@ -33,9 +33,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/// Decides the effect of a command without changing the tables. It either yields records and a
-/// result, or refuses the command. The same command on the same tables always has the same outcome.
-/// [JobDecider] handles the commands for jobs.
+/// Decides the effect of a catalog command without changing the tables. It either returns a result
+/// and adds the changes to make as `CatalogRecord`s, or refuses the command. The same command on
+/// the same tables always has the same outcome. [JobDecider] handles the commands for jobs.
 final class CommandDecider {
   private final Rows rows;
   private final long timeMillis;
@@ -43,7 +43,8 @@ final class CommandDecider {
   private final int format;
   private final List<CatalogRecord> records;
 
-  /// The sequence numbers used by this command so far. The tables don't show its new versions yet.
+  /// How many version sequence numbers this command has used so far. They are counted here because
+  /// the tables don't show the command's new versions yet.
   private int sequencesTaken;
 
   /// @param time when the leader accepted the command
@@ -57,6 +58,8 @@ final class CommandDecider {
     this.records = records;
   }
 
+  /// Decides a command, and returns its result.
+  ///
   /// @throws MillraceException of kind USER when the command is refused; of any other kind when the
   ///   tables can't be read
   Object decide(CatalogCommand<?> command) {
@@ -136,7 +139,8 @@ final class CommandDecider {
 
   private Object ifReplaceable(IfReplaceable<?> guarded) {
     int first = records.size();
-    // A job that reuses a result records the policy, so that a rerun of it can apply the same one.
+    // A job that reuses a result records the overwrite policy, so that a rerun of the job can apply
+    // the same policy.
     Object result =
         guarded.command() instanceof CatalogCommand.ReuseResult reuse
             ? jobs().reuse(reuse, Optional.of(guarded.policy()))
@@ -254,7 +258,7 @@ final class CommandDecider {
     return version;
   }
 
-  /// Adds a version or delete marker as it is.
+  /// Adds a version or delete marker without changing any of its fields.
   void append(Bucket bucket, ObjectVersion version) {
     if (rows.place(version.id()).isPresent()) {
       throw idTaken(version.id(), bucket.name(), version.key());
@@ -266,9 +270,10 @@ final class CommandDecider {
     records.add(new CatalogRecord.VersionAdded(bucket.id(), version));
   }
 
-  /// Removes the version that a new version or delete marker replaces. Call this after adding the
-  /// new one, so that the reference count of shared chunks never drops to zero. No lock check is
-  /// needed, because a bucket with object lock never replaces versions.
+  /// Removes the key's null version (the one written while S3 versioning is off or suspended),
+  /// which a new version or delete marker replaces. Call this after adding the new one, so that the
+  /// reference count of shared chunks never drops to zero. No lock check is needed, because a
+  /// bucket with object lock never replaces versions.
   private void replaceNullVersion(Bucket bucket, ObjectKey key) {
     if (bucket.settings().replaces()) {
       rows.nullVersion(bucket, key)
@@ -318,9 +323,10 @@ final class CommandDecider {
         "version " + id + " for " + bucket + "/" + key + ": another has this id: make a new id");
   }
 
-  /// Rejects references to freed chunks, whose bytes may already be gone. It also rejects chunks in
-  /// a lost volume, and uncommitted chunks that are so old that any mark condemning them may have
-  /// been dropped.
+  /// Rejects references to chunks whose bytes may already be gone: those that are garbage, those in
+  /// a lost volume, and those that were condemned (marked for deletion while nothing referred to
+  /// them). Old condemnation marks are eventually dropped, so this also rejects uncommitted chunks
+  /// that are old enough to have lost such a mark.
   void refuseFreed(Manifest manifest) {
     boolean tooOld =
         manifest.leasedMillis().isPresent()
@@ -458,7 +464,8 @@ final class CommandDecider {
             .filter(chunk -> rows.count(chunk) == 0 && !rows.garbage(chunk))
             .toList();
     if (!unnamed.isEmpty()) {
-      // Marks are compared with lease times, so their times must never decrease.
+      // The time of a condemnation mark is later compared with the time at which a writer leased
+      // its volume, so it must never decrease, even if the clock goes back.
       long markMillis = Math.max(timeMillis, rows.last(Rows.Counter.PEAK_TIME));
       records.add(new CatalogRecord.ChunksCondemned(unnamed, markMillis));
     }

@@ -28,7 +28,8 @@ import java.util.OptionalLong;
 /// Encodes and decodes the entries of the catalog's log. An entry holds commands that are executed
 /// in order, all with the same timestamp.
 public final class EntryCodec {
-  /// The newest format. A cluster writes the format that is in force for it: see
+  /// The newest feature format (version of the stored data) that this release knows. A cluster
+  /// writes the format that is in force for it, which is older until its upgrade is finished: see
   /// [CatalogCore#format].
   public static final int FORMAT = FeatureFormat.newest();
 
@@ -168,7 +169,8 @@ public final class EntryCodec {
           ids.size());
     }
 
-    /// Creates an entry whose time is certain.
+    /// Creates an entry with a single timestamp, which is used both to date its changes and to
+    /// check locks.
     public Entry(
         long timeMillis, List<CatalogCommand<?>> commands, List<CommandId> ids, int format) {
       this(EntryTime.of(timeMillis), commands, ids, format);

@@ -22,15 +22,16 @@ public record EntryTime(long millis, OptionalLong earliestMillis) {
     return new EntryTime(millis, OptionalLong.empty());
   }
 
-  /// The time for a new entry of this format.
+  /// Returns the time for a new log entry in the given feature format.
   public static EntryTime now(Clock clock, int format) {
     return format < FeatureFormat.RELEASE_05
         ? of(clock.currentMillis())
         : new EntryTime(clock.latestMillis(), OptionalLong.of(clock.earliestMillis()));
   }
 
-  /// Returns the time at which the entry is executed. Timestamps stay in order if clocks differ
-  /// only slightly, but go back if the previous one was clearly wrong.
+  /// Returns the time at which the entry is executed, given the previous entry's time. Timestamps
+  /// stay in order if clocks differ only slightly, but go back if the previous one was clearly
+  /// wrong.
   EntryTime after(long lastMillis) {
     boolean wasAhead =
         earliestMillis.isPresent() && lastMillis - millis > Clock.TOLERANCE.toMillis();

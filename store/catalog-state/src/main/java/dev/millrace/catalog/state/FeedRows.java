@@ -13,7 +13,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/// Appends the changes of one command to the feeds of their buckets ([FeedEntry]).
+/// Appends the changes made by one catalog command to the change feeds of their buckets. A change
+/// feed is a bucket's bounded log of added and removed versions ([FeedEntry]), which rules and
+/// event notifications read.
 final class FeedRows {
   private FeedRows() {}
 

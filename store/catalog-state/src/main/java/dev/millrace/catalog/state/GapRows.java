@@ -10,11 +10,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Records the [HistoryGap]s that destroyed versions leave in a file's history.
+/// Records the gaps ([HistoryGap]) that destroyed versions leave in a file's history. A gap is the
+/// period in which a destroyed version was current, and is stored under the id of the next newer
+/// version.
 final class GapRows {
   private GapRows() {}
 
-  /// Records that the catalog's existing versions may have unrecorded gaps below them.
+  /// Records that the versions that exist when gap recording starts may be preceded by gaps that
+  /// were never recorded.
   static void begin(Overlay tables, long timeMillis) {
     if (new Rows(tables).last(Rows.Counter.SEQUENCE) > 0
         && get(tables, HistoryGap.UNRECORDED).isEmpty()) {
@@ -68,7 +71,8 @@ final class GapRows {
       return current;
     }
     ListingRow best = current.get();
-    // The cursor ends above the removed row, so that it never passes rows that were deleted before.
+    // End the cursor just before the removed version's row, so that it never has to skip over rows
+    // that were deleted earlier.
     try (CatalogView.RowCursor row =
         rows.view().rowsBefore(Table.VERSIONS, Keys.version(bucketId, key, removed.sequence()))) {
       boolean halve = false;

@@ -10,9 +10,9 @@ import dev.millrace.wire.catalog.HistoryCodec;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Stores the attempt histories of jobs in [Table#META]. The row whose key is `history/` and the
-/// complemented job id holds the totals per node. The same key followed by an index holds one
-/// attempt.
+/// Stores each job's history of task attempts in [Table#META]. The row whose key is `history/`
+/// followed by the bitwise complement of the job id holds the totals per node. The same key
+/// followed by an index holds one attempt.
 final class HistoryRows {
   private static final byte[] PREFIX = "history/".getBytes(UTF_8);
 

@@ -21,7 +21,11 @@ import dev.millrace.model.catalog.ObjectChecks;
 import dev.millrace.model.catalog.ObjectCommand;
 import java.util.Optional;
 
-/// Decides the commands of an import, for [ObjectRules].
+/// Decides the catalog commands that import versions and delete markers from another S3 server, on
+/// behalf of [ObjectRules]. Each imported version records its origin, including whether it has been
+/// changed (amended) in Millrace since. An import never overwrites such changes.
+///
+/// @param lockMillis the time against which object locks are checked
 record ImportRules(ObjectState state, long lockMillis) {
   Object decide(ObjectCommand.Import<?> command) {
     return switch (command) {
@@ -101,8 +105,8 @@ record ImportRules(ObjectState state, long lockMillis) {
             ? state.find(bucket, version.key(), Optional.of(VersionId.NULL))
             : Optional.empty();
     replaced.ifPresent(old -> {
-      // Versions imported by release 0.2 have no origin, so the import must explicitly refer to
-      // such a version.
+      // Versions imported by release 0.2 have no origin. Such a version is replaced only if the
+      // import lists it as the expected current version.
       boolean named = order.current().equals(Optional.of(old.id()));
       if (old.origin().map(ImportOrigin::amended).orElse(!named)) {
         throw changedHere(old);

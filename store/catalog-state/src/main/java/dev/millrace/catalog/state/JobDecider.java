@@ -39,7 +39,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/// Decides the commands that concern jobs. See [CommandDecider].
+/// Works out the effect of the catalog commands that accept, update, publish and end jobs. Like
+/// [CommandDecider], it doesn't change the tables: it validates a command, and appends the changes
+/// to `records`, which are applied afterwards.
+///
+/// Every master must reach the same result, including masters of an older release. The `keep…`
+/// flags therefore turn on each newer field only if the log entry's storage format has it.
 final class JobDecider {
   private final CommandDecider versions;
   private final Rows rows;
@@ -149,8 +154,8 @@ final class JobDecider {
     return all;
   }
 
-  /// Whether a new job can reuse parts of an earlier result. That result must still exist, which
-  /// guarantees that its chunks do.
+  /// Whether a new job can reuse task results from an earlier job. The earlier job's result must
+  /// still exist and contain all their chunks, which guarantees that the chunks haven't been freed.
   private boolean canTake(CatalogCommand.TakeOver takeOver) {
     Optional<StoredVersion> reply = rows.stored(takeOver.answer());
     if (reply.isEmpty()) {

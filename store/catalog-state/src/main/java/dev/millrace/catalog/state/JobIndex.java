@@ -17,9 +17,12 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
-/// An index that counts jobs, and finds jobs by owner or state without scanning them all. Its rows
-/// are in [Table#META], under `job-index/`. A scope is either all jobs or those of one owner. Ids
-/// are complemented, so the newest job comes first. See decision 81.
+/// An index that counts jobs, and finds jobs by owner or state without scanning them all. It also
+/// lists unused jobs, which have no *descendant*: no version that the job produced, and no other
+/// job that reused or read its result. See decision 81.
+///
+/// Its rows are in [Table#META], under `job-index/`. A scope is either all jobs or those of one
+/// owner. Ids are complemented, so the newest job comes first.
 ///
 /// ```
 /// | c | scope |        the counts by state
@@ -31,13 +34,14 @@ import java.util.Optional;
 /// scope: | 00 | or | 01 | length 4 | id of the owner |
 /// ```
 ///
-/// Jobs from before format 9 are added in steps, newest first, so a new job is always covered. The
-/// index isn't used for queries until it covers all jobs.
+/// Jobs from before storage format 9 are added in batches, newest first, so a new job is always
+/// covered. The index isn't used for queries until it covers all jobs.
 final class JobIndex {
-  /// The maximum number of jobs indexed in one step, because a step delays the commands after it.
+  /// The maximum number of older jobs indexed in one batch, because a batch delays the commands
+  /// after it.
   static final int STEP_JOBS = 500;
 
-  /// A step also ends after this many inputs, because a job's row holds all of its inputs.
+  /// A batch also ends after this many inputs, because a job's row holds all of its inputs.
   private static final int STEP_INPUTS = 10_000;
 
   private static final byte[] NO_BYTES = {};
@@ -189,8 +193,11 @@ final class JobIndex {
         : Optional.empty();
   }
 
-  /// @param rows the number of rows with this prefix. Each finished job has left a deleted row, and
-  ///   a search beyond the last live row would scan all of those
+  /// Reads one page of the jobs that are indexed under `prefix`.
+  ///
+  /// @param rows the number of rows with this prefix. Reading stops there, because each finished
+  ///   job has left a deleted row in storage, and searching beyond the last live row would scan all
+  ///   of those
   private static Page<Job> page(
       CatalogView view, byte[] prefix, Optional<JobId> before, int limit, long rows) {
     Page.Filler<Job> page = new Page.Filler<>(limit);

@@ -16,7 +16,9 @@ import java.util.Arrays;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// The keys of the catalog's rows.
+/// Builds and parses the binary keys of the catalog's rows. [Table] describes what each table
+/// holds. In the layouts below, the numbers are sizes in bytes, and complemented values sort newest
+/// first.
 ///
 /// ```
 /// objects, deleted   | bucket id 8 | key ... |
@@ -31,8 +33,11 @@ import org.jspecify.annotations.Nullable;
 ///                    | 01 | time 8 | chunk 16 |       without one
 /// ```
 ///
-/// Keys of objects have no NUL byte, so a version of `a` sorts before every version of `a!` as `a`
-/// sorts before `a!`.
+/// An *alias* is the id that an imported version had at its source. *Kin* are jobs that can reuse
+/// parts of each other's results. A *condemned* chunk must never be referenced again.
+///
+/// Object keys contain no NUL byte, so versions sort in the order of their keys: every version of
+/// `a` comes before every version of `a!`.
 public final class Keys {
   static final int BUCKET_BYTES = 8;
   static final int VERSION_TAIL_BYTES = 9;
@@ -65,7 +70,7 @@ public final class Keys {
         .array();
   }
 
-  /// The object's key in the key of a row of `versions`.
+  /// Extracts the object key from a row key of the `versions` table.
   static byte[] keyOfVersion(byte[] row) {
     return Arrays.copyOfRange(row, BUCKET_BYTES, row.length - VERSION_TAIL_BYTES);
   }
@@ -158,7 +163,7 @@ public final class Keys {
     return jobAt(row, 0);
   }
 
-  /// The job in the key of a row of `kin`.
+  /// Extracts the job id from a row key of the `kin` table.
   static JobId jobOfKin(byte[] row) {
     return jobAt(row, Sha256.BYTES);
   }
@@ -168,7 +173,7 @@ public final class Keys {
     return new JobId(new Id128(~bytes.getLong(), ~bytes.getLong()));
   }
 
-  /// The bucket's id, with which the keys of `objects`, `deleted` and `versions` begin.
+  /// Extracts the bucket id from a row key of the `objects`, `deleted` or `versions` table.
   static long bucketOf(byte[] row) {
     return ByteBuffer.wrap(row).getLong();
   }

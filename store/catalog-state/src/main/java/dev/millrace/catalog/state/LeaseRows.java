@@ -8,7 +8,9 @@ import dev.millrace.wire.catalog.LeaseCodec;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Stores leases in [Table#META], under the key `lease/NAME`.
+/// Stores the cluster's named leases in [Table#META], under the key `lease/NAME`. Each grant of a
+/// lease has a higher epoch, and `decide` ignores a lease unless its epoch is higher than the
+/// stored one.
 final class LeaseRows {
   private LeaseRows() {}
 
@@ -19,7 +21,7 @@ final class LeaseRows {
     return Done.DONE;
   }
 
-  /// The epoch of a lease; 0 before its first grant.
+  /// Returns the stored epoch of a lease, or 0 if it has never been granted.
   static long epoch(CatalogView view, String name) {
     byte[] row = view.get(Table.META, key(name));
     return row == null ? 0 : LeaseCodec.read(row).epoch();

@@ -123,9 +123,10 @@ final class Listing {
     return false;
   }
 
-  /// Moves past a version that came after the position, or past a key that was deleted at the time.
-  /// A later null version stays visible, because it may have replaced the one that was current
-  /// then.
+  /// In a listing as of an earlier catalog position, skips a version that was stored after that
+  /// position, or a key that was deleted at the time. Returns whether it skipped anything. A later
+  /// null version (one written without versioning) stays visible, because it may have replaced the
+  /// version that was current then.
   private boolean skipIfInvisible(CatalogView.RowCursor cursor, byte[] key, long position) {
     ListingRow row = ListingRow.read(cursor.value());
     if (row.sequence() > position && (row.deleteMarker() || !row.nullVersion())) {
@@ -149,7 +150,8 @@ final class Listing {
                 request.allVersions() ? Optional.of(listed.version()) : Optional.empty()));
   }
 
-  /// The length of the key's common prefix, or 0 when the key is not rolled up.
+  /// Returns the length of the common prefix under which the key is grouped, up to and including
+  /// the delimiter, or 0 if the key is listed by itself.
   private int commonPrefixLength(byte[] key) {
     if (delimiter.length == 0) {
       return 0;

@@ -51,8 +51,8 @@ public final class LostVersions {
     return new Rows(diverged).stored(version).orElseThrow();
   }
 
-  /// Whether both catalogs got a version from the same log entry. A resent commit may be in both
-  /// catalogs, but with different times.
+  /// Whether both catalogs got a version from the same log entry. The times are compared too,
+  /// because a commit that a client resent may have been applied to each catalog separately.
   private static boolean isShared(ObjectVersion version, Rows rows) {
     return rows.bucket(version.bucket())
         .flatMap(bucket -> rows.version(bucket, version.key(), version.id()))

@@ -26,8 +26,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/// Decides an [ObjectCommand.Move]. It checks all keys before it makes its first change. See
-/// decision 137.
+/// Validates an [ObjectCommand.Move], and produces its changes to the catalog. A key is moved
+/// either *whole*, with all its versions, or by copying its current version and leaving a delete
+/// marker. All keys are checked before the first change is made, so a rejected move changes
+/// nothing. See decision 137.
 final class MoveRules {
   private final ObjectState state;
   private final long lockMillis;
@@ -112,8 +114,9 @@ final class MoveRules {
       throw NotFoundErrors.changed(target.name(), key.to());
     }
     List<ObjectVersion> above = !live && file.isPresent() ? history(target, key.to()) : List.of();
-    // A key has at most one null version, and the delete marker of a replaced file may become that
-    // version.
+    // A key has at most one null version (one written without versioning). A moved version can stay
+    // null only if the destination has none, and won't get one as the delete marker of the replaced
+    // file.
     boolean mayBeNull =
         there.flatMap(_ -> state.find(target, key.to(), Optional.of(VersionId.NULL))).isEmpty()
             && !(key.replaced().isPresent() && target.settings().replaces());
@@ -129,6 +132,9 @@ final class MoveRules {
     };
   }
 
+  /// Moves a key's versions to the new name, records the former name, and returns the moved
+  /// versions.
+  ///
   /// @param history oldest first
   private List<ObjectVersion> move(List<ObjectVersion> history, KeyMove key, boolean mayBeNull) {
     List<ObjectVersion> moved = new ArrayList<>();
@@ -175,8 +181,8 @@ final class MoveRules {
     };
   }
 
-  /// Adapts a version to the target bucket. Another bucket treats it like a copy: it drops the ACL,
-  /// and applies its own lock settings.
+  /// Adapts a version to the target bucket. A version that moves to another bucket is treated like
+  /// a copy: it loses its ACL, and gets that bucket's object lock settings.
   private Stored inTarget(Stored stored) {
     return source.equals(target)
         ? stored

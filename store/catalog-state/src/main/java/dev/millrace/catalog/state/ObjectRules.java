@@ -21,8 +21,9 @@ import dev.millrace.model.catalog.ObjectCommand;
 import dev.millrace.model.catalog.ObjectCondition;
 import java.util.Optional;
 
-/// Decides an [ObjectCommand]. It does all its reads before it makes its single change. See
-/// decision 61.
+/// Validates an [ObjectCommand], such as a put, a delete or a change of bucket settings, and
+/// produces its change to the catalog through [ObjectState]. It does all its reads before it makes
+/// its single change. See decision 61.
 final class ObjectRules {
 
   private final ObjectState state;
@@ -75,8 +76,8 @@ final class ObjectRules {
     return bucket.with(next);
   }
 
-  /// Checks that a copy still refers to its source's current chunks. A change of storage policy may
-  /// have replaced them since they were read.
+  /// Checks that a copy that shares its source's chunks still refers to the current ones. A change
+  /// of storage policy may have replaced the chunks since the copy read them.
   private static void requireShared(Stored source, Stored copy) {
     if (source.key().equals(copy.key())
         && source.content() instanceof Content.Chunked(Manifest now)

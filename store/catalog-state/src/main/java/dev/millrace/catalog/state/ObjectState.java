@@ -17,8 +17,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// The interface through which [ObjectRules] reads and changes the tables. Changes aren't applied
-/// directly, but are collected as records.
+/// Gives [ObjectRules] access to the catalog's buckets and file versions while it handles one
+/// command. Changes aren't applied to the tables directly, but are appended to `records`.
 record ObjectState(
     CommandDecider versions, Rows rows, long timeMillis, List<CatalogRecord> records) {
   /// Returns a bucket. Fails with NO_SUCH_BUCKET.
@@ -53,7 +53,7 @@ record ObjectState(
     return versions.addVersion(bucket, key, id, timeMillis, stored);
   }
 
-  /// Deletes a key according to its bucket's settings.
+  /// Adds a delete marker to a key, according to its bucket's settings.
   DeleteMarker mark(Bucket bucket, ObjectKey key, VersionId id) {
     return versions.addDeleteMarker(new CatalogCommand.AddDeleteMarker(bucket.name(), key, id));
   }
@@ -67,7 +67,8 @@ record ObjectState(
     return versions.nextSequence();
   }
 
-  /// Adds a version or delete marker as it is, with the next sequence. It replaces nothing.
+  /// Adds a version or delete marker unchanged, without replacing any other. It must already have
+  /// the next sequence number.
   void append(Bucket bucket, ObjectVersion version) {
     versions.append(bucket, version);
   }

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// Not thread-safe.
 public final class Overlay implements CatalogView {
   /// The tables whose reads are cached. Their rows are small, and are read several times while a
-  /// change is decided and replayed.
+  /// command is validated and applied.
   private static final Set<Table> REMEMBERED =
       EnumSet.of(Table.OBJECTS, Table.DELETED, Table.BUCKETS, Table.META);
 
@@ -71,7 +71,8 @@ public final class Overlay implements CatalogView {
     return new MergedCursor(base.rowsBefore(table, end), new TreeMap<>(changed));
   }
 
-  /// Copies only the changes with the prefix, because a move opens a cursor for each of its keys.
+  /// Opens a cursor over the rows with a prefix. It copies only the buffered changes with that
+  /// prefix, because a move opens a cursor for each of its keys.
   @Override
   public RowCursor range(Table table, byte[] prefix) {
     byte[] end = Keys.afterPrefix(prefix);

@@ -10,8 +10,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Applies an [Overwrite] policy to the changes that a command has decided on. Because it examines
-/// the resulting records, it covers every way in which a command adds or deletes files.
+/// Stops a job from silently overwriting files that its [Overwrite] policy protects. Depending on
+/// the policy, a conflict either fails the command or produces a warning. The check examines the
+/// list of changes (records) that a catalog command has produced, so it covers every way in which a
+/// command adds or deletes files.
 final class OverwriteCheck {
   private final Rows rows;
   private final Map<JobId, Optional<Overwrite>> policies = new HashMap<>();
@@ -45,7 +47,7 @@ final class OverwriteCheck {
         .toList();
   }
 
-  /// The current file under the key that a record changes.
+  /// Returns the current file, if any, under the key that a record changes.
   private Stream<StoredVersion> displaced(CatalogRecord record) {
     return switch (record) {
       case CatalogRecord.VersionAdded(long bucketId, ObjectVersion added) ->

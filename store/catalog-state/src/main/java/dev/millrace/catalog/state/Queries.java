@@ -174,8 +174,8 @@ public final class Queries {
     return page.last();
   }
 
-  /// Returns a job with its result and reusable parts, or empty if the output of its pieces no
-  /// longer exists.
+  /// Returns a job with the parts of its result that a similar job can reuse, or empty if the
+  /// version that holds those parts no longer exists.
   private Optional<CatalogQuery.ReusableJob> reusableJobs(JobId id) {
     Job job = rows.requireJob(id).withoutInputs();
     AnswerParts parts = rows.parts(id).orElseThrow();
@@ -251,7 +251,9 @@ public final class Queries {
     return page.last();
   }
 
-  /// Adds versions from `first` on; false when the page was full before the last one.
+  /// Adds a bucket's versions whose data keys are encrypted with a master key older than
+  /// `masterKeyNumber`, starting at the row `first`. Returns false if the page filled up before the
+  /// end of the bucket.
   private boolean addToRewrap(
       Page.Filler<StoredVersion> page, int masterKeyNumber, Bucket bucket, byte[] first) {
     byte[] range = Keys.number(bucket.id());

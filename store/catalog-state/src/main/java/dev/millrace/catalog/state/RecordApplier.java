@@ -33,15 +33,17 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/// Applies decided records to the tables. It is the only code that applies them, and behaves
-/// identically on a leader, on a follower and after a restart.
+/// Applies the changes that a command has decided on (`CatalogRecord`s) to the catalog's tables. It
+/// is the only code that applies them, and behaves identically on a leader, on a follower and after
+/// a restart.
 ///
-/// It maintains these invariants:
+/// It maintains these invariants between the tables, which are described in `Table`:
 ///
 /// - For each key that has a version, `objects` and `deleted` together have exactly one row, which
 ///   describes the newest version.
-/// - `version_ids` has one row for each row of `versions`, and one for each alias.
-/// - `chunks` counts the references from the extents of versions, task results and held inputs.
+/// - `version_ids` has one row for each row of `versions`, and one for each alias of a version id.
+/// - `chunks` counts the references from the extents of versions, from task results, and from the
+///   inputs that running jobs hold.
 /// - No chunk is in both `chunks` and `garbage`, or in both `chunks` and `condemned`.
 /// - The job of each row in `results` is in `jobs`.
 final class RecordApplier {
@@ -195,6 +197,8 @@ final class RecordApplier {
     return version instanceof StoredVersion stored ? stored.stored().producer() : Optional.empty();
   }
 
+  /// Records that a version or a job derives from the job `ancestor`, whose record must therefore
+  /// be kept.
   private void descend(JobId ancestor, Id128 descendant) {
     tables.put(Table.DESCENDANTS, Keys.descendant(ancestor, descendant), NO_BYTES);
     JobIndex.used(tables, ancestor);
@@ -359,6 +363,8 @@ final class RecordApplier {
     }
   }
 
+  /// Marks unreferenced chunks so that they can never be referenced again, and drops a page of
+  /// marks that have expired.
   private void condemn(CatalogRecord.ChunksCondemned condemned) {
     long oldestMillis = Math.max(0, condemned.timeMillis() - CONDEMNED_MILLIS);
     List<ChunkId> expired = rows.condemnedBefore(oldestMillis, Limits.PAGE_ENTRIES);

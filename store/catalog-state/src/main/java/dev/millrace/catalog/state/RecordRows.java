@@ -14,8 +14,9 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
-/// Stores general records in [Table#META], under the key `record/KIND/KEY`. A row holds the
-/// revision in 8 bytes, followed by the value.
+/// Stores *general records*: the key-value entries in which features such as accounts and links
+/// keep their state, and whose values the catalog doesn't interpret. They are in [Table#META],
+/// under the key `record/KIND/KEY`. A row holds the revision in 8 bytes, followed by the value.
 final class RecordRows {
   private RecordRows() {}
 
@@ -85,7 +86,7 @@ final class RecordRows {
     return page.last();
   }
 
-  /// The record in a row of the table; absent for any other row.
+  /// Decodes a row of the `META` table, or returns empty if the row isn't a general record.
   static Optional<StoredRecord> parse(byte[] key, byte[] row) {
     String[] names = new String(key, UTF_8).split("/", 3);
     return names.length == 3 && names[0].equals("record")

@@ -8,8 +8,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
 
-/// The row of [Table#META] with the registry of the cluster: the revision in 8 bytes, then the
-/// content.
+/// Stores the cluster registry, which lists the nodes, join tokens and certificate authorities, in
+/// one row of [Table#META]. The row holds the revision in 8 bytes, followed by the content.
 final class RegistryRow {
   private static final byte[] KEY = "registry".getBytes(StandardCharsets.UTF_8);
 

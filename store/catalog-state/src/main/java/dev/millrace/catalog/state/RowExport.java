@@ -22,8 +22,8 @@ public final class RowExport {
 
   private final CatalogView view;
 
-  /// The id of the bucket that holds the catalog's own copies, whose versions and chunks aren't
-  /// exported.
+  /// The id of the system bucket that holds the catalog's own snapshots. Its versions and chunks
+  /// aren't exported.
   private final long copies;
 
   private final Set<ChunkId> chunksOfCopies = new HashSet<>();
@@ -78,7 +78,7 @@ public final class RowExport {
     }
   }
 
-  /// The feature format of the rows.
+  /// Returns the feature format (the version of the stored data) of the rows.
   public int format() {
     return CatalogCore.format(view);
   }

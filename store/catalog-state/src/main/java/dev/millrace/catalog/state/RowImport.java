@@ -20,7 +20,8 @@ import java.util.TreeSet;
 import java.util.function.BiFunction;
 import java.util.stream.Stream;
 
-/// Fills empty tables with the rows of a [RowExport], in its order, and derives the other rows. Not
+/// Restores a catalog from a backup. It fills empty tables with the rows of a [RowExport], in the
+/// order in which they were exported, and derives the rows that the export leaves out. Not
 /// thread-safe.
 public final class RowImport {
 
@@ -137,7 +138,7 @@ public final class RowImport {
     }
   }
 
-  /// Replaces the row of each volume.
+  /// Replaces the row of each volume, so that a restore can assign the volumes to the new machines.
   ///
   /// @param place returns the new row, given the old one and whether any of the volume's chunks is
   ///   referenced

@@ -39,7 +39,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 
-/// Typed access to a view: decodes its rows into values of the domain model.
+/// Typed read access to the catalog's tables ([CatalogView]). It decodes their rows into buckets,
+/// versions, jobs and other values of the domain model.
 final class Rows {
   /// The counters in [Table#META]. Each holds the last value that was assigned.
   enum Counter {
@@ -47,13 +48,14 @@ final class Rows {
     VOLUME,
     SEQUENCE,
     TIME,
-    /// The latest value from which [#TIME] has gone back.
+    /// The highest value that [#TIME] had before it went back because the clock was corrected.
     PEAK_TIME,
     SESSION,
-    /// The marks of chunks that were condemned before this time may have been dropped.
+    /// A condemned chunk is one that must never be referenced again. Its mark is dropped after a
+    /// while, and this counter is the time before which marks may have been dropped.
     PARDON,
     STALE_COMMANDS,
-    /// The last revision of general records.
+    /// The last revision assigned to a `StoredRecord`.
     REVISION,
     FORMAT;
 
@@ -222,7 +224,8 @@ final class Rows {
         .map(sequence -> version(bucket.name(), key, bucket.id(), sequence));
   }
 
-  /// The sequence of the version with this id, which may be [VersionId#NULL] or an alias.
+  /// Returns the sequence number of the version with this id, which may be [VersionId#NULL] or an
+  /// alias.
   Optional<Long> sequence(long bucketId, byte[] key, VersionId id) {
     return place(id)
         .filter(place -> place.of(bucketId, key))
@@ -240,7 +243,8 @@ final class Rows {
     }
   }
 
-  /// The null version of a key, which may be a delete marker.
+  /// Returns a key's null version, the one written while S3 versioning was off or suspended. It may
+  /// be a delete marker.
   Optional<ObjectVersion> nullVersion(Bucket bucket, ObjectKey key) {
     return nullSequence(bucket.id(), key.utf8())
         .map(sequence -> version(bucket.name(), key, bucket.id(), sequence));
@@ -352,7 +356,8 @@ final class Rows {
     return Optional.ofNullable(view.get(Table.PARTS, Keys.job(id))).map(ProvenanceCodec::parts);
   }
 
-  /// Returns the jobs with the given kin digest whose parts are kept for reuse, newest first.
+  /// Returns the jobs whose partial results are kept for reuse under a kin digest, newest first.
+  /// Jobs have the same kin digest if they can reuse each other's partial results.
   List<JobId> reusableJobs(Sha256 kin) {
     List<JobId> jobs = new ArrayList<>();
     byte[] prefix = kin.value().toArray();

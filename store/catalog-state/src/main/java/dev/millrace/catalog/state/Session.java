@@ -10,10 +10,14 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/// Remembers the outcomes of the commands that one process may still resend. Not thread-safe.
+/// Remembers the outcomes of the catalog commands that one process may still resend, so that a
+/// resent command isn't executed twice. The process numbers its commands consecutively. Not
+/// thread-safe.
 final class Session {
   private final NavigableMap<Long, CompactResult> executed = new TreeMap<>();
   private final NavigableMap<Long, Outcome.Refused> refused = new TreeMap<>();
+
+  /// The lowest command number for which the sender may not have received a response yet.
   private long lowestPending = 1;
 
   static Session read(byte[] row) {

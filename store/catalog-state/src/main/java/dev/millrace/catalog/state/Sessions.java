@@ -13,8 +13,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/// Deduplicates the commands of one log entry by session, so that each command is executed only
-/// once. Not thread-safe.
+/// Deduplicates the commands of one log entry, so that a command that its sender resends is
+/// executed only once. Each sending process has a `Session`, which remembers the outcomes of its
+/// recent commands. Not thread-safe.
 ///
 /// A session is opened by the first of its commands to arrive, and is dropped once [#MAX_SESSIONS]
 /// others have been opened since it began. Its id contains the number of sessions that had been

@@ -37,7 +37,11 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.stream.Stream;
 
-/// Decides the files and the final job record of one [PublishStep] command. See decision 255.
+/// Decides the catalog changes with which a step ends. A step is a job that runs one command of a
+/// workflow directly on stored folders, and whose file changes are all committed by one
+/// [PublishStep] command. If someone else has changed one of those files in the meantime, none of
+/// the changes is applied, and the step's files are saved in a conflict folder instead. See
+/// decision 255.
 final class StepCommit {
   private final CommandDecider versions;
   private final Rows rows;
@@ -173,7 +177,8 @@ final class StepCommit {
   }
 
   private PublishedFile written(ObjectKey key, StepReport.Written file) {
-    // Like the ETag of a multipart upload, a tag with "-" doesn't claim to be the content's MD5.
+    // If the MD5 is unknown, make up an ETag that contains "-". Like the ETag of a multipart
+    // upload, it doesn't claim to be the content's MD5.
     String etag =
         file.md5()
             .orElseGet(() ->
@@ -185,8 +190,9 @@ final class StepCommit {
     return new PublishedFile(key, file.version(), stored.with(file.attributes()));
   }
 
-  /// A copy keeps the producer of its source, and gets an id that isn't derived from the job's,
-  /// because its bytes don't depend on what the step read.
+  /// Creates the version for a file that the step copied. The copy keeps the producing job of its
+  /// source. Its id isn't derived from this job's id, because its bytes don't depend on what else
+  /// the step read.
   private PublishedFile copied(StepReport.Copied copy) {
     StoredVersion source = source(copy.source());
     if (!step.mayRead(source.bucket(), source.key().value())) {
@@ -223,7 +229,8 @@ final class StepCommit {
     return rows.current(bucket.id(), key.utf8()).filter(row -> !row.deleteMarker());
   }
 
-  /// Moves a file to the conflict folder. If its key gets too long, its version id is the name.
+  /// Redirects a file to the conflict folder. If its key would get too long there, the file is
+  /// named after its version id instead.
   private PublishedFile setAside(PublishedFile file) {
     String folder = StepResult.conflictFolder(job.id());
     boolean fits = folder.length() + file.key().utf8().length <= Limits.KEY_BYTES;

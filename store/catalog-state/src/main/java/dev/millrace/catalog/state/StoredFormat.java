@@ -2,11 +2,12 @@ package dev.millrace.catalog.state;
 
 import dev.millrace.wire.catalog.ValueCodec;
 
-/// The feature format that a catalog's tables were written in.
+/// Reads and checks the feature format (the version of the stored data) that a catalog's tables
+/// were written in.
 public final class StoredFormat {
   private StoredFormat() {}
 
-  /// The highest format of an entry in the tables, or 0 when none is recorded.
+  /// Returns the highest format of any log entry applied to the tables, or 0 if none is recorded.
   public static int of(CatalogView view) {
     return Math.toIntExact(new Rows(view).last(Rows.Counter.FORMAT));
   }

@@ -1,9 +1,12 @@
 package dev.millrace.catalog.state;
 
-/// The catalog's tables. Each is a map from bytes to bytes, sorted by unsigned byte order. Numbers
-/// in keys are big-endian. [Keys] builds the keys, and `wire.catalog` encodes the values.
+/// The catalog's tables. Each is a map from bytes to bytes, sorted by unsigned byte order, and is
+/// described below as key → value. Numbers in keys are big-endian, and a complemented id has its
+/// bits inverted so that the newest sorts first. [Keys] builds the keys, and `wire.catalog` encodes
+/// the values.
 public enum Table {
-  /// Counters, marks and general records by name, and the [JobIndex].
+  /// Name → counters, the general-purpose records (`StoredRecord`) and other bookkeeping rows,
+  /// including the [JobIndex].
   META("meta"),
   /// Bucket name → bucket.
   BUCKETS("buckets"),
@@ -19,8 +22,8 @@ public enum Table {
   VERSION_IDS("version_ids"),
   /// Volume number → volume.
   VOLUMES("volumes"),
-  /// Chunk → its reference count, which is at least 1. The extents of versions, task results and
-  /// held inputs each count as a reference.
+  /// Chunk → its reference count, which is at least 1. Each extent of a version, of a task result
+  /// or of an input in `HELD` counts as a reference.
   CHUNKS("chunks"),
   /// Unreferenced chunks, whose bytes can be freed. The values are empty.
   GARBAGE("garbage"),
@@ -44,8 +47,9 @@ public enum Table {
   DESCENDANTS("descendants"),
   /// Complemented job id → which parts of the job's result belong to which inputs.
   PARTS("parts"),
-  /// Kin digest (SHA-256), complemented job id → empty. This indexes the jobs in [#PARTS], newest
-  /// first, by the digest shared by jobs that can reuse each other's parts.
+  /// Kin digest (SHA-256), complemented job id → empty. Jobs have the same kin digest if they can
+  /// reuse parts of each other's results. This table indexes the jobs in [#PARTS] by that digest,
+  /// newest first.
   KIN("kin");
 
   private final String storedName;

@@ -17,7 +17,8 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Determines which bucket or account a version is charged to, during one log entry.
+/// Determines which bucket's or account's quota a version is charged to. An instance lasts for one
+/// log entry.
 ///
 /// | a version in | is charged to |
 /// |---|---|
@@ -73,8 +74,8 @@ final class UsageCharges {
         : Optional.empty();
   }
 
-  /// Charges a file to its bucket. It replaces the charge for its upload parts immediately,
-  /// although they are destroyed later.
+  /// Charges a file to its bucket. Any charge for the parts of its upload is refunded at the same
+  /// time, although the parts are only destroyed later.
   private Charge ofFile(StoredVersion version, boolean added) {
     QuotaScope scope = QuotaScope.of(version.bucket());
     StorageUse file = StorageUse.ofVersions(version.sizeBytes(), 1);

@@ -34,10 +34,11 @@ import org.jspecify.annotations.Nullable;
 /// bucket is counted immediately, because the scan has already passed it. A new version of `z.csv`
 /// is not, because a later batch will find it.
 final class UsageCounter {
-  /// The maximum number of rows counted in one step, because a step delays the commands after it.
+  /// The maximum number of older rows counted in one batch, because a batch delays the commands
+  /// after it.
   static final int STEP_ROWS = 5000;
 
-  /// A step also ends after this many bytes, because the row of a large file is large.
+  /// A batch also ends after this many bytes, because the row of a large file is large.
   private static final long STEP_BYTES = 16 * ByteUnits.MIB;
 
   private static final List<Table> TABLES = List.of(Table.VERSIONS, Table.OBJECTS);
@@ -88,9 +89,9 @@ final class UsageCounter {
     totals.require(all);
   }
 
-  /// Counts a version that is added or removed.
+  /// Updates the usage totals for a version that is added or removed.
   ///
-  /// @param write changes the tables accordingly
+  /// @param write adds the version to the tables, or removes it from them
   void count(long bucketId, ObjectVersion version, boolean added, Runnable write) {
     byte[] key = version.key().utf8();
     if (covers(Table.VERSIONS, Keys.version(bucketId, key, version.sequence()))) {

@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// Caches the usage totals and quotas of scopes during one log entry. Each is read once, and each
-/// changed total is written once, however many puts the entry contains.
+/// Caches the usage totals and quotas of scopes (buckets and accounts) during one log entry. Each
+/// is read once, and each changed total is written once, however many writes the entry contains.
 final class UsageTotals {
   private final Overlay tables;
   private final QuotaRecords stored;

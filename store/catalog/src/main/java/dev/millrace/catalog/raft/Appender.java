@@ -33,8 +33,9 @@ final class Appender extends GrpcLogAppender {
     }
   }
 
-  /// Applies Ratis' heartbeat rule with the configured election timeout. This leader's timeout may
-  /// have been lengthened, but the follower's need not have been.
+  /// Returns the time until the next heartbeat is due, using Ratis' rule with the configured
+  /// election timeout. Ratis itself would use this leader's current timeout, which may have been
+  /// lengthened beyond the follower's.
   @Override
   public long getHeartbeatWaitTimeMs() {
     triggerAwaitedHeartbeat();

@@ -14,10 +14,12 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Reads and changes the cluster and lineage that a catalog folder belongs to. Unless stated
-/// otherwise, no process may have the folder open.
+/// Reads and changes which cluster and which history a catalog's folder on disk belongs to. Each
+/// restore or rebuild starts a new history of the catalog's Raft log, called a *life*. Lives are
+/// numbered in increasing order, and a [Lineage] identifies one. Unless stated otherwise, no
+/// process may have the folder open.
 public final class CatalogFolder {
-  /// The highest feature format that this version knows.
+  /// The highest storage format version that this release supports.
   public static final int FORMAT = EntryCodec.FORMAT;
 
   private CatalogFolder() {}
@@ -34,7 +36,8 @@ public final class CatalogFolder {
   /// Sets the catalog's life number, which takes effect when it is next opened. Does nothing if
   /// [#lineage] is empty.
   ///
-  /// @param life must be higher than the life of every other catalog or catalog copy of this home
+  /// @param life must be higher than the life of every other catalog or catalog copy in this node's
+  ///   data directory
   /// @throws MillraceException HOME_VERSION, IO_ERROR, DISK_FULL
   public static void beginLife(Path folder, long life) {
     if (lineage(folder).isPresent()) {
@@ -50,8 +53,9 @@ public final class CatalogFolder {
     return new ClusterId(MasterFolder.identity(folder).cluster());
   }
 
-  /// Founds a cluster by making an embedded or freshly restored catalog its only voter. The catalog
-  /// keeps its data and lineage. Does nothing if the folder already belongs to a master.
+  /// Founds a cluster by making a standalone node's catalog, or a freshly restored one, its only
+  /// Raft voter. The catalog keeps its data and lineage. Does nothing if the folder already belongs
+  /// to a master.
   ///
   /// @throws MillraceException for the same reasons as [RaftCatalog#open]
   public static ClusterId found(CatalogConfig config) {

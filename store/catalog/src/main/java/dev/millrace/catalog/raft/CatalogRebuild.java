@@ -9,10 +9,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// Builds a new catalog by executing commands derived from data found elsewhere. The commands
-/// create buckets (`CatalogCommand.CreateBucket`), volumes (`CreateVolume`, in numerical order) and
-/// versions (`ImportVersion`, oldest first for each key). Closing without calling [#finish] leaves
-/// no catalog. Not thread-safe.
+/// Builds a new catalog from data found elsewhere, when the old catalog is lost (`millrace catalog
+/// rebuild`). The caller adds commands that create buckets (`CatalogCommand.CreateBucket`), volumes
+/// (`CreateVolume`, in numerical order) and versions (`ImportVersion`, oldest first for each key).
+/// Closing without calling [#finish] leaves no catalog. Not thread-safe.
 public final class CatalogRebuild implements AutoCloseable {
   private static final int ENTRY_COMMANDS = 1000;
 
@@ -21,7 +21,7 @@ public final class CatalogRebuild implements AutoCloseable {
   private final OfflineCatalog catalog;
   private final List<CatalogCommand<?>> waiting = new ArrayList<>();
   private final List<MillraceException> refused = new ArrayList<>();
-  private long newestMillis; // of any imported version; entries must not be older
+  private long newestMillis; // The newest imported version's time. No log entry may be older.
 
   /// Starts a rebuild in the configured folder, which must not contain a catalog.
   ///
@@ -70,7 +70,8 @@ public final class CatalogRebuild implements AutoCloseable {
 
   /// Executes the queued commands, and turns the folder into a usable catalog.
   ///
-  /// @param life must be higher than the life of every other catalog or catalog copy of this home
+  /// @param life numbers the new log history (see `Lineage`). It must be higher than that of every
+  ///   other catalog or catalog copy in this node's data directory
   /// @return the error for each command that was refused
   public List<MillraceException> finish(long life) {
     execute();

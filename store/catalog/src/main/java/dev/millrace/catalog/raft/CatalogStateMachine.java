@@ -42,8 +42,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The catalog's Ratis state machine. It passes committed entries to [CatalogCore] on Ratis' single
-/// updater thread, and delivers the results to callers waiting in this process.
+/// The catalog's state machine in Apache Ratis, the Raft library. It passes committed log entries
+/// to [CatalogCore] on Ratis' single updater thread, and delivers the results to callers waiting in
+/// this process. A *checkpoint* is a copy of the catalog's tables, which Ratis calls a snapshot.
 ///
 /// The tables on disk may be ahead of the checkpoint from which Ratis replays, so entries that they
 /// already contain are skipped. If applying an entry fails, this class throws, so that Ratis closes
@@ -74,6 +75,7 @@ final class CatalogStateMachine extends BaseStateMachine {
   private volatile @Nullable Exception checkpointFailure;
 
   /// @param client the Raft client id under which this process appends entries
+  /// @param onDurable called when one of this process's entries is committed, before it is applied
   CatalogStateMachine(
       ClientId client,
       Path database,
@@ -366,9 +368,9 @@ final class CatalogStateMachine extends BaseStateMachine {
     return Optional.ofNullable(checkpointFailure);
   }
 
-  /// Asks the next checkpoint to keep the entries after `index` in the log. The request is ignored
-  /// if the previous checkpoint already covers some of them, so a stalled reader can't fill the
-  /// disk.
+  /// Asks the next checkpoint to keep the entries after `index` in the log, for a reader that still
+  /// needs them. The request is ignored if the previous checkpoint already covers some of them, so
+  /// a stalled reader can't make the log fill the disk.
   void retainLogAfter(long index) {
     retainedAfterIndex = index;
   }

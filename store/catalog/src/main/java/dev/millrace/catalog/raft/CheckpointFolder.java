@@ -22,8 +22,10 @@ import org.apache.ratis.statemachine.StateMachineStorage;
 import org.apache.ratis.statemachine.impl.FileListSnapshotInfo;
 import org.jspecify.annotations.Nullable;
 
-/// Manages the checkpoints of the tables, each of which is a folder named `TERM_INDEX`. A folder
-/// with any other name is an unfinished checkpoint, and is removed.
+/// Manages the checkpoints of the catalog's RocksDB tables. A checkpoint is a consistent copy of
+/// the tables at one log index, which the Raft library (Ratis) uses as its snapshot. Each is a
+/// folder named `TERM_INDEX`. A folder with any other name is an unfinished checkpoint, and is
+/// removed.
 final class CheckpointFolder implements StateMachineStorage {
   private static final Pattern NAME = Pattern.compile("(\\d{1,19})_(\\d{1,19})");
   private static final String UNFINISHED = "unfinished";

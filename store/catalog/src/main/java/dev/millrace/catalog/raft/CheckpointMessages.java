@@ -7,7 +7,8 @@ import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 
-/// Iterates over the messages of one checkpoint transfer, copying their data into a few reused
+/// Iterates over the messages in which the Raft leader sends a catalog checkpoint to a follower.
+/// Each message carries one piece of a file, which this class copies into one of a few reused
 /// buffers. A message stays valid until [#IN_FLIGHT] more have been taken. Not thread-safe.
 ///
 /// Ratis 3.3.0 holds on to each message until its timeout expires, even after the response has

@@ -21,11 +21,14 @@ import java.util.Deque;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Batches commands into log entries (group commit). Commands that arrive while one entry is being
-/// written wait, and together form the next entry. That entry is sent as soon as its predecessor is
-/// durable, while the predecessor is being executed. If it were sent any earlier, the first caller
-/// to come back with another command would get an entry and a disk sync all to itself. For the same
-/// reason, an entry may be delayed briefly (see [Linger]). Thread-safe.
+/// Batches catalog commands into Raft log entries, so that many commands share one disk sync (group
+/// commit). Thread-safe.
+///
+/// Commands that arrive while one entry is being written wait, and together form the next entry.
+/// That entry is sent as soon as its predecessor is durable, while the predecessor is being
+/// executed. If it were sent any earlier, the first caller to submit another command would get an
+/// entry and a disk sync all to itself. For the same reason, an entry may be delayed briefly to let
+/// more commands arrive (see [Linger]).
 final class CommandBatcher {
   private static final int ENTRY_COMMANDS = 2048;
 
@@ -88,7 +91,7 @@ final class CommandBatcher {
     this.log = log;
   }
 
-  /// Sets the format in which later entries are written.
+  /// Sets the storage format in which later entries are written.
   void writeIn(int next) {
     format = next;
   }

@@ -16,9 +16,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Records which log entries this master knows to be committed, as one [Run] (a range of indexes)
-/// for each recent term. Ratis forgets this on a restart, and would then let a leader overwrite
-/// those entries. Thread-safe.
+/// Records which Raft log entries this master knows to be committed. Ratis forgets this on a
+/// restart, and would then let a leader overwrite those entries. There is one [Run] for each recent
+/// term: the range of committed indexes, and their *author*, which identifies the leader's process.
+/// Thread-safe.
 ///
 /// The file is a ring of 64-byte big-endian records:
 ///
@@ -145,7 +146,8 @@ final class CommitHistory implements AutoCloseable {
 
   /// Whether a log that contains the run `other` must be missing an entry that was committed here.
   /// The test relies on two facts: terms never decrease along a log, and each term has a single
-  /// author.
+  /// author. For example, if index 10 was committed here in term 3, no consistent log can have a
+  /// term 4 entry at index 9.
   synchronized boolean contradicts(Run other) {
     for (Run own : runs.reversed()) {
       if (own.term() < other.term()) {

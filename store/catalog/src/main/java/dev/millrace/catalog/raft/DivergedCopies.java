@@ -17,8 +17,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 
-/// Tracks one master's [DivergedCopy]s, and retries the recovery of their files. Only one thread
-/// may call [#recover]; the other methods are thread-safe.
+/// Tracks one master's [DivergedCopy]s, and retries the recovery of their files. A diverged copy is
+/// a catalog that this master set aside because it contains committed changes that the rest of the
+/// cluster has lost. Only one thread may call [#recover]; the other methods are thread-safe.
 final class DivergedCopies {
   private static final Duration FIRST_BACK_OFF = Duration.ofSeconds(2);
   private static final Duration LONGEST_BACK_OFF = Duration.ofMinutes(10);

@@ -25,9 +25,11 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A saved copy of the catalog that contains committed entries which the cluster has lost. It is
-/// stored in the folder `diverged-NUMBER`, and is reported as a problem until an operator deletes
-/// it. Only one thread may call [#recover]; the other methods are thread-safe.
+/// A saved copy of the catalog that contains committed entries which the cluster has lost, because
+/// a master was rolled back to an earlier state. The files that only this copy knows are stored
+/// again in a bucket named `recovered-…`. The copy is in the folder `diverged-NUMBER`, and is
+/// reported as a problem until an operator deletes it. Only one thread may call [#recover]; the
+/// other methods are thread-safe.
 ///
 /// In that folder, the file `lost` lists the versions that must be stored again, and `recovered`
 /// lists those that have been.

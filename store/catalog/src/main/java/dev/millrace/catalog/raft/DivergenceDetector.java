@@ -15,12 +15,13 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Detects masters whose logs contradict the entries that this master knows to be committed. Raft
-/// rules this out, unless a master was rolled back to an earlier state and then voted. Thread-safe.
-/// See `docs/design/membership-and-repair.md`.
+/// Detects masters whose Raft logs contradict the entries that this master knows to be committed.
+/// Raft rules this out, unless a master was rolled back to an earlier state and then voted.
+/// Thread-safe. See `docs/design/membership-and-repair.md`.
 ///
 /// Messages from such a master are ignored. The side that has a quorum carries on, and the other
-/// masters set their copies aside.
+/// masters set their copies of the catalog aside. A `VoterIdentity` is a master's identity as a
+/// voter in one Raft group.
 final class DivergenceDetector {
   private static final Logger LOG = LoggerFactory.getLogger(DivergenceDetector.class);
 

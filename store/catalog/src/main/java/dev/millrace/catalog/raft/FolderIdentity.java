@@ -20,8 +20,8 @@ import java.util.Optional;
 import java.util.zip.CRC32C;
 
 /// The contents of a catalog folder's `identity` file, which records whose catalog it is. It allows
-/// a missing log to be detected, which matters because a master that votes after forgetting its log
-/// can lose acknowledged changes.
+/// a missing Raft log to be detected, which matters because a master that votes after forgetting
+/// its log can lose acknowledged changes.
 ///
 /// ```
 /// millrace-catalog 2          format
@@ -34,7 +34,9 @@ import java.util.zip.CRC32C;
 /// crc32c  8 hex digits        covers all previous lines
 /// ```
 ///
-/// @param incarnation 0 outside a cluster
+/// @param life numbers the log's history, and increases with each restore or rebuild
+/// @param incarnation increases whenever this master starts over with a different log; 0 outside a
+///   cluster
 record FolderIdentity(
     Id128 cluster, Id128 group, NodeId node, State state, long life, long incarnation) {
   private static final String FORMAT_OF_MASTER = "millrace-catalog 3";

@@ -12,8 +12,10 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.UUID;
 
-/// Checks and prepares the catalog's folder before Ratis starts. The identity, log, checkpoints and
-/// tables must be consistent with each other, so any loss of acknowledged data is detected here.
+/// Checks and prepares the catalog's folder before Ratis, the Raft library, starts. The folder
+/// holds an identity file, the Raft log, the RocksDB tables and checkpoints (copies) of those
+/// tables. They must be consistent with each other, so any loss of acknowledged data is detected
+/// here.
 final class FolderLayout {
   private final CatalogConfig config;
   private final CheckpointFolder checkpoints;
@@ -46,6 +48,9 @@ final class FolderLayout {
   /// @param logIsThere whether a log exists. If not, Ratis creates one
   record Prepared(FolderIdentity identity, boolean logIsThere, RocksTables tables) {}
 
+  /// Checks the folder and opens the tables. A new folder is initialised, and so is one whose
+  /// creation was interrupted.
+  ///
   /// @throws MillraceException CORRUPT_CATALOG, CORRUPT_LOG, HOME_VERSION, DISK_FULL, IO_ERROR
   Prepared prepare() {
     try {
@@ -135,7 +140,7 @@ final class FolderLayout {
   }
 
   /// Deletes Ratis' record of the voters, which has no checksum but which Ratis would trust. An
-  /// embedded catalog doesn't need it, being its own only voter.
+  /// embedded catalog (a standalone node's) doesn't need it, because it is its own only voter.
   private static void forgetVoters(Path current) {
     try {
       Files.deleteIfExists(current.resolve("raft-meta.conf"));

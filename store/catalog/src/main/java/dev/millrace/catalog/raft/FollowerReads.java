@@ -12,9 +12,10 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 
-/// Serves queries from a follower's replica. The follower first asks the leader for the index that
-/// the replica must have applied (the read index), and all waiting queries share that request.
-/// Thread-safe.
+/// Serves catalog queries from a Raft follower's replica. The follower first asks the leader for
+/// the index that the replica must have applied (the *read index*), and all waiting queries share
+/// that request. A *quick* query gives up after a short timeout, so that its caller can ask the
+/// leader instead. Thread-safe.
 final class FollowerReads {
   /// The timeout for each of a quick query's two waits: for the leader's response, and for the
   /// replica to catch up.
@@ -82,8 +83,9 @@ final class FollowerReads {
     return new ReadPoint(replica, masterPeers.ask(leader, MasterCalls.READ_INDEX, replica.voter()));
   }
 
-  /// Requests the read index, and sends this master's state along. The state is read after the
-  /// queries arrived, so the leader can treat it as a response to its own poll.
+  /// Requests the read index, and sends this master's Raft state with the request. The state is
+  /// read after the queries arrived, so the leader can count it towards the quorum that confirms
+  /// its leadership.
   private ReadPoint askPointWithState() {
     Replica replica = membership.replica().orElseThrow(MasterPeers::notLeader);
     NodeId leader = replica.leader().orElseThrow(MasterPeers::notLeader);

@@ -22,11 +22,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Rejects catalog commands before the disk is full, because after a failed write the Raft log
-/// stays unusable until it is reopened. Thread-safe.
+/// stays unusable until it is reopened. Ordinary commands must leave a reserve of free space, which
+/// only deletes and a few other essential commands may use. Thread-safe.
 ///
-/// Other programs may fill the disk completely, so a [ReserveFile] holds the space needed to open
-/// the catalog and delete something. The file is released when less than that amount is free. It is
-/// allocated again when there is plenty of space, and at shutdown from whatever space is left.
+/// Other programs may fill the disk completely, so a placeholder file ([ReserveFile]) holds the
+/// space needed to open the catalog and delete something. The file is released when less than that
+/// amount is free. It is allocated again when there is plenty of space, and at shutdown from
+/// whatever space is left.
 final class FreeSpace {
   private static final Logger LOG = LoggerFactory.getLogger(FreeSpace.class);
 
@@ -79,9 +81,9 @@ final class FreeSpace {
     }
   }
 
-  /// Returns the default reserve for a disk of this size. On a small disk it is half of the
-  /// volumes' headroom, so that file data is refused before catalog commands are, and the disk is
-  /// still usable.
+  /// Returns the default reserve for a disk of this size. On a small disk it is half of the space
+  /// that file data must leave free, so that file data is refused before catalog commands are, and
+  /// the disk is still usable.
   static long reserveOf(long capacityBytes) {
     return Math.min(LARGEST_RESERVE_BYTES, capacityBytes / LARGEST_RESERVE_FRACTION);
   }
@@ -89,7 +91,8 @@ final class FreeSpace {
   /// Measures the free space. Must be called periodically.
   void measure() {
     try {
-      // Finding the FileStore parses /proc/mounts, but only it can tell an error from a full disk.
+      // Try `File` first, because finding the `FileStore` is slow: it parses /proc/mounts. `File`
+      // returns 0 for both an error and a full disk, which only the `FileStore` can tell apart.
       long usable = folder.toFile().getUsableSpace();
       freeBytes.set(usable > 0 ? usable : Files.getFileStore(folder).getUsableSpace());
     } catch (IOException e) {
@@ -177,6 +180,8 @@ final class FreeSpace {
     return reserveBytes / 4 + Math.min(bytes, reserveBytes / 2);
   }
 
+  /// Checks that there is enough space for a checkpoint.
+  ///
   /// @throws MillraceException DISK_FULL
   void admitCheckpoint(long bytes) {
     measure();
@@ -192,6 +197,9 @@ final class FreeSpace {
     }
   }
 
+  /// Checks that there is enough space for a command, releasing the reserve file for an essential
+  /// one if necessary.
+  ///
   /// @throws MillraceException DISK_FULL
   void admit(CatalogCommand<?> command) {
     if (freeBytes.get() >= reserveBytes) {
@@ -246,6 +254,8 @@ final class FreeSpace {
     return RecordChange.valueBytes(changes) <= SMALL_RECORDS_BYTES;
   }
 
+  /// Returns whether a command may use the reserve, because it frees space or is needed to keep the
+  /// store running.
   private static boolean freeing(CatalogCommand<?> command) {
     return switch (command) {
       case CatalogCommand.DestroyVersion c -> true;
@@ -256,7 +266,7 @@ final class FreeSpace {
       case CatalogCommand.SealVolume c -> true;
       case CatalogCommand.ChangeVolume c -> true;
       case CatalogCommand.SetBucketPolicy c -> true;
-      case CatalogCommand.SetRegistry c -> true; // or no node could start
+      case CatalogCommand.SetRegistry c -> true; // otherwise no node could start
       case CatalogCommand.EndJob c -> true;
       case CatalogCommand.SetLease c -> true;
       case CatalogCommand.Fenced<?> c -> freeing(c.command());

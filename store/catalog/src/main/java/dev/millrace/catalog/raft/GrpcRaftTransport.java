@@ -59,7 +59,7 @@ final class GrpcRaftTransport implements RaftTransport {
     // Disable TLS session resumption, which would skip the certificate check.
     System.setProperty(
         "org.apache.ratis.thirdparty.io.netty.handler.ssl.openssl.sessionCacheClient", "false");
-    // Stop Ratis from exiting the process when its port is taken. Loading ExitUtils also installs
+    // Stop Ratis from exiting the process when its port is taken. Loading `ExitUtils` also installs
     // an uncaught exception handler, so restore the previous handler.
     Thread.UncaughtExceptionHandler handler = Thread.getDefaultUncaughtExceptionHandler();
     ExitUtils.disableSystemExit();
@@ -156,8 +156,8 @@ final class GrpcRaftTransport implements RaftTransport {
     RaftServerConfigKeys.Rpc.setTimeoutMax(
         properties, time(replication.electionTimeout().multipliedBy(2)));
     RaftServerConfigKeys.LeaderElection.setPreVote(properties, true);
-    // After a JVM pause, the leader should step down only if it has lost its quorum. RatisTimeouts
-    // undoes the other effect of this setting.
+    // After a JVM pause, the leader should step down only if it has lost its quorum. This setting
+    // also has an unwanted side effect, which `RatisTimeouts` undoes.
     RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(
         properties, RaftSettings.PAUSE_MAX);
     RaftServerConfigKeys.setStagingCatchupGap(properties, JOINER_GAP_ENTRIES);

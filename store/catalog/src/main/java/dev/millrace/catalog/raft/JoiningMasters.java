@@ -5,20 +5,23 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// Distinguishes new masters that are still becoming voters from those that are overdue.
-/// Thread-safe.
+/// Distinguishes new masters that are still in the process of becoming Raft voters from masters
+/// that should be voters by now. Thread-safe.
 final class JoiningMasters {
   private static final Duration JOIN_TIMEOUT = Duration.ofSeconds(30);
 
-  /// `millrace setup` starts a node once to join, and again as a service.
+  /// A master counts as new during its first two starts, because `millrace setup` starts a node
+  /// once to join, and again as a service.
   private static final int STARTS_OF_A_JOIN = 2;
 
   private record Start(NodeId node, int generation) {}
 
   private final Map<Start, Long> sinceNanos = new ConcurrentHashMap<>();
 
-  /// Whether a master that isn't a voter yet is still within [#JOIN_TIMEOUT] of the first call for
-  /// this generation (start) of its node.
+  /// Returns whether a master that isn't a voter yet should still count as joining. It does for
+  /// [#JOIN_TIMEOUT] after this method is first called for the node's current start.
+  ///
+  /// @param generation how many times the node has started
   boolean isJoining(NodeId node, int generation, long nowNanos) {
     return generation <= STARTS_OF_A_JOIN
         && nowNanos - sinceNanos.computeIfAbsent(new Start(node, generation), _ -> nowNanos)

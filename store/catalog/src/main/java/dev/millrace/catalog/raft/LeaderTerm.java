@@ -152,8 +152,9 @@ final class LeaderTerm implements LeadershipTerm, CatalogMaster {
     }
   }
 
-  /// Returns an index that covers everything acknowledged before the follower was in the given
-  /// state. If the follower and this leader form a quorum, no other voter is polled.
+  /// Returns the read index for a follower: an index that covers everything acknowledged before the
+  /// follower reported the given state. If the follower and this leader form a quorum, no other
+  /// voter is polled.
   long readIndex(State follower) {
     MasterId voter = follower.voter().orElseThrow(MasterPeers::notLeader).master();
     if (!follows(voter, follower)) {
@@ -232,11 +233,14 @@ final class LeaderTerm implements LeadershipTerm, CatalogMaster {
         voters::isMajority);
   }
 
-  /// Whether a state was reported by this exact voter incarnation, in this term.
+  /// Returns whether a state was reported in this term by this exact voter, and not by an earlier
+  /// or later incarnation of it. A master gets a new incarnation when it rejoins with an empty
+  /// catalog.
   boolean follows(MasterId voter, State state) {
     return state.term() == number && state.voter().equals(Optional.of(voterOf(voter)));
   }
 
+  /// Returns the identity under which a master votes in this Raft group.
   VoterIdentity voterOf(MasterId master) {
     return new VoterIdentity(lineage(), replica.voter().group(), master);
   }

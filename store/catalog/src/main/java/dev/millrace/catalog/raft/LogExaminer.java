@@ -61,6 +61,8 @@ final class LogExaminer {
 
   private record Segment(Path path, long start, long end, boolean open) {}
 
+  /// Checks all segments and the vote file, and removes a torn final write.
+  ///
   /// @throws MillraceException CORRUPT_LOG, HOME_VERSION, IO_ERROR, DISK_FULL
   Finding examine() {
     try {
@@ -143,7 +145,8 @@ final class LogExaminer {
       offset = entry.end();
     }
     if (lastCommands >= 0) {
-      // Formats only grow, so the last entry has the newest.
+      // Check that this release can read the entries. The data format never decreases, so it is
+      // enough to check the last entry.
       EntryCodec.requireKnown(
           file.content(lastCommands).getStateMachineLogEntry().getLogData().toByteArray());
     }

@@ -19,6 +19,10 @@ import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 /// Operations on a master's catalog folder while no Raft server has it open, such as founding a
 /// cluster or starting a new incarnation. Each step is safe to repeat after a crash. Not
 /// thread-safe.
+///
+/// An incarnation is the identity under which a master votes. A master whose files can't be trusted
+/// rejoins with an empty catalog under a new one. The lineage is a number that increases whenever
+/// the cluster's catalog is restored or recovered.
 final class MasterFolder {
   private static final long FIRST_INCARNATION = 1;
 
@@ -118,7 +122,8 @@ final class MasterFolder {
 
   /// Returns the folder's identity, after checking that it is safe to vote under it.
   ///
-  /// @param lineage the cluster's highest known lineage
+  /// @param lineage the cluster's highest known lineage. A catalog with a lower one predates a
+  ///   recovery
   /// @throws MillraceException of kind CORRUPT if it isn't safe
   FolderIdentity check(long lineage) {
     FolderIdentity identity = identity(folder);
@@ -140,8 +145,8 @@ final class MasterFolder {
     return identity;
   }
 
-  /// Reconciles Ratis' vote and voter files with their checked copies, and deletes the leftovers of
-  /// failed transfers.
+  /// Reconciles Ratis' vote and voter files with the copies that Millrace keeps of them, and
+  /// deletes the leftovers of failed checkpoint transfers.
   void reconcile(FolderIdentity identity) {
     if (Files.isDirectory(layout.current(identity))) {
       votes(identity).reconcile(identity.voter().master());
@@ -156,7 +161,8 @@ final class MasterFolder {
   /// Starts an empty catalog under a new identity. The old contents are kept in `set-aside` until
   /// the next time this happens.
   ///
-  /// @param diverged whether to keep the old contents as a [DivergedCopy] instead
+  /// @param diverged whether the old contents have committed changes that the cluster lacks, and
+  ///   must be kept as a [DivergedCopy] instead
   void beginAs(ClusterId cluster, VoterIdentity voter, boolean diverged) {
     Path unfinished = folder.resolve(DivergedCopy.PREFIX + "unfinished");
     boolean kept = diverged || Files.exists(unfinished);

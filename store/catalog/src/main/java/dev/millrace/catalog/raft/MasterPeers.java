@@ -62,7 +62,8 @@ final class MasterPeers {
     return peers.call(node, procedure, request, timeout.get());
   }
 
-  /// Calls the leader, with a timeout long enough to get past one unresponsive master.
+  /// Calls the leader. The timeout is doubled, so that the call can still succeed after first
+  /// trying one unresponsive master.
   <Q, A> A askLeader(Procedure<Q, A> procedure, Q request) {
     return peers.callLeader(procedure, request, timeout.get().multipliedBy(2));
   }

@@ -38,7 +38,7 @@ final class OfflineCatalog implements AutoCloseable {
     }
     try {
       Files.createDirectories(folder);
-      // Left by a restore that did not finish.
+      // Delete any files left by a restore that did not finish.
       CatalogFiles.deleteTree(layout.database());
       CatalogFiles.deleteTree(folder.resolve("checkpoints"));
       if (checkpoint.isPresent()) {
@@ -84,7 +84,8 @@ final class OfflineCatalog implements AutoCloseable {
 
   /// Turns the folder into a catalog, which will start a new log when it is opened.
   ///
-  /// @param life must be higher than the life of every other catalog or catalog copy of this home
+  /// @param life the number that identifies the new log's history (see `Lineage`). It must be
+  ///   higher than that of every other catalog or catalog copy in this node's data directory
   /// @return the index of the last entry applied
   long finish(long life) {
     FolderLayout layout = new FolderLayout(config);

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /// A log entry that this process is appending, and whose callers are waiting for its results.
 final class PendingEntry {
-  /// The term of commands that may be appended in any term.
+  /// The value of `term` for commands that may be appended in any Raft term.
   static final long ANY_TERM = 0;
 
   private final long callId;
@@ -114,8 +114,8 @@ final class PendingEntry {
     }
   }
 
-  /// Returns the entry for the state machine, built from the callers' own command objects to save
-  /// decoding them. A test checks that decoding gives equal objects.
+  /// Returns the entry for the state machine. It is built from the callers' own command objects, so
+  /// that they needn't be decoded again. A test checks that decoding gives equal objects.
   EntryCodec.Entry entry() {
     List<CatalogCommand<?>> own = new ArrayList<>(commands.size());
     List<CommandId> ids = new ArrayList<>(commands.size());

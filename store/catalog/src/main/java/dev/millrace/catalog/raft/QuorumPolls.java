@@ -20,7 +20,7 @@ import java.util.function.Predicate;
 ///
 /// @param <V> the type that identifies a voter
 final class QuorumPolls<V> {
-  /// One poll in this many asks all voters at once, to find out which are currently fastest.
+  /// Every 256th poll asks all voters at once, to find out which are currently fastest.
   static final int ALL_EVERY = 256;
 
   private final Duration hedge;

@@ -50,8 +50,8 @@ import org.slf4j.LoggerFactory;
 /// reopen it twice a second, except after damage, which needs an operator.
 ///
 /// A [ReplicatedCatalog] also uses this class for its local replica, with a different
-/// [RaftTransport]. That instance stays DOWN after a failure, because its owner must decide under
-/// which incarnation it may vote again.
+/// [RaftTransport]. That instance stays DOWN after a failure, because its owner must first decide
+/// whether the replica can still be trusted to vote.
 public final class RaftCatalog implements Catalog, CatalogMaster, CatalogBackup {
   private static final Logger LOG = LoggerFactory.getLogger(RaftCatalog.class);
   private static final long HOUSEKEEPING_MILLIS = 500;
@@ -194,9 +194,9 @@ public final class RaftCatalog implements Catalog, CatalogMaster, CatalogBackup 
     return (R) batcher.execute(id, command, atMost, term);
   }
 
-  /// Converts a failure that occurred before the command was sent. An error code of kind USER would
-  /// be mistaken for a refusal of the command itself, which is treated as final regardless of any
-  /// earlier attempt.
+  /// Converts a failure that occurred before the command was sent. An error code of kind USER is
+  /// changed to `UNAVAILABLE`. The caller would otherwise take it as a final refusal of the command
+  /// itself, although an earlier attempt may have been executed.
   private static MillraceException undecided(MillraceException why) {
     return why.code().kind() == ErrorCode.Kind.USER
         ? new MillraceException(ErrorCode.UNAVAILABLE, String.valueOf(why.getMessage()), why)
@@ -212,14 +212,14 @@ public final class RaftCatalog implements Catalog, CatalogMaster, CatalogBackup 
 
   @Override
   public Optional<NodeId> leader() {
-    return Optional.of(config.self()); // it is the only one
+    return Optional.of(config.self()); // the only member is always the leader
   }
 
   RaftDivision division() {
     return running().division();
   }
 
-  /// Sets the format in which later entries are written.
+  /// Sets the feature format (the version of the stored data) in which later entries are written.
   void writeIn(int format) {
     batcher.writeIn(format);
   }
@@ -327,7 +327,8 @@ public final class RaftCatalog implements Catalog, CatalogMaster, CatalogBackup 
       case State.Running running -> {
         checkpointWhenDue(running.division());
         if (inCluster()) {
-          // A follower can't refuse an entry, so it makes space for deletes in advance.
+          // A follower can't refuse an entry, so it releases the reserve file in advance if space
+          // is short.
           space.makeRoomToStart();
           flushWhenDue(running.division().machine().tables());
         }

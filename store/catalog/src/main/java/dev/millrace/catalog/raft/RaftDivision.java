@@ -45,8 +45,9 @@ import org.apache.ratis.util.ExitUtils;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// One running Ratis server and its tables. [RaftCatalog] replaces it with a new instance after the
-/// log has failed.
+/// One running server of Apache Ratis, the Raft library, together with the catalog tables that it
+/// updates. (*Division* is Ratis' term for a server's membership of one Raft group.) [RaftCatalog]
+/// replaces it with a new instance after the log has failed.
 final class RaftDivision implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(RaftDivision.class);
 
@@ -151,7 +152,7 @@ final class RaftDivision implements AutoCloseable {
     } catch (MillraceException e) {
       throw e;
     } catch (RuntimeException e) {
-      // Ratis throws these when what it has read fails its assertions.
+      // Ratis throws runtime exceptions when the data that it has read fails its assertions.
       throw refused(layout.raft(), e);
     } finally {
       if (!started && made != null) {
@@ -367,7 +368,7 @@ final class RaftDivision implements AutoCloseable {
     }
   }
 
-  /// Executes what is committed, then stops.
+  /// Applies the entries that are already committed, and then stops the server.
   @Override
   public void close() {
     close(server);

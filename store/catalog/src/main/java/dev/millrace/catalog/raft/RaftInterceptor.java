@@ -22,12 +22,15 @@ import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.jspecify.annotations.Nullable;
 
-/// A gRPC interceptor that checks every message that arrives on the Raft port. Without it, Ratis
-/// would serve its admin and client protocols there, trust any sender's name, and respond to
-/// messages addressed to another server. The last matters most: a new incarnation has the same
-/// address as the old one, and must not vote or acknowledge entries in its place. Ratis would also
-/// let a leader that lacks committed entries overwrite them (see [DivergenceDetector]).
-/// Thread-safe.
+/// A gRPC interceptor that checks every message that arrives on the Raft port. Thread-safe. Without
+/// it, Ratis (the Raft library) would:
+///
+/// - serve its admin and client protocols on that port;
+/// - trust any sender's name;
+/// - let a leader that lacks committed entries overwrite them (see [DivergenceDetector]);
+/// - respond to messages addressed to another server. This matters most: a master that starts over
+///   with an empty log gets a new voter id but keeps its address, and must not vote or acknowledge
+///   entries under the old id.
 final class RaftInterceptor implements ServerInterceptor {
   private final String self;
   private final Predicate<Identity> admitted;
@@ -86,7 +89,7 @@ final class RaftInterceptor implements ServerInterceptor {
     };
   }
 
-  @SuppressWarnings("unchecked") // a piece is replaced by a piece
+  @SuppressWarnings("unchecked") // the replacement message has the same type
   private <Q> boolean deliver(Q message, Consumer<Q> ratis) {
     if (message instanceof RaftProtos.InstallSnapshotRequestProto piece) {
       return deliverPiece(piece, checked -> ratis.accept((Q) checked));
@@ -95,10 +98,11 @@ final class RaftInterceptor implements ServerInterceptor {
     return true;
   }
 
-  /// Passes checkpoint pieces to Ratis one at a time, and strips the voter list from outdated
-  /// pieces. Each piece carries its sender's voters, which Ratis adopts and writes to a file
-  /// without locking, even if it rejects the piece. This matters because pieces of an abandoned
-  /// transfer may still arrive during or after the next transfer.
+  /// Passes the messages of a checkpoint transfer (its *pieces*) to Ratis one at a time, and strips
+  /// the voter list from outdated ones. Each piece carries its sender's voter list, which Ratis
+  /// adopts and writes to a file without locking, even if it rejects the piece. Pieces of an
+  /// abandoned transfer may still arrive during or after the next transfer, and would install an
+  /// old list.
   private synchronized boolean deliverPiece(
       RaftProtos.InstallSnapshotRequestProto piece,
       Consumer<RaftProtos.InstallSnapshotRequestProto> ratis) {

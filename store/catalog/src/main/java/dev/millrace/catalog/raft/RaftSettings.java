@@ -11,7 +11,8 @@ import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.util.SizeInBytes;
 import org.apache.ratis.util.TimeDuration;
 
-/// The Ratis configuration, with the reason for each setting. Not all of Ratis' defaults are safe.
+/// The configuration of Apache Ratis, the Raft library that replicates the catalog, with the reason
+/// for each setting. Not all of Ratis' defaults are safe.
 final class RaftSettings {
   /// The maximum size of a log entry, and therefore of a command. For comparison, the manifest of a
   /// 1 TiB file is about 3 MiB, and a job with 100,000 inputs about 10 MiB.
@@ -48,8 +49,8 @@ final class RaftSettings {
     // Let a suspended server (SIGSTOP, a sleeping laptop) continue. By default, it shuts down
     // permanently after a pause of 60 seconds.
     RaftServerConfigKeys.setCloseThreshold(properties, PAUSE_MAX);
-    // Each call names the last completed call, which Ratis then evicts. This expiry covers the
-    // rest.
+    // Each request includes the id of the last completed request, which Ratis then evicts from its
+    // retry cache. This expiry removes the remaining cache entries.
     RaftServerConfigKeys.RetryCache.setExpiryTime(
         properties, TimeDuration.valueOf(RETRY_CACHE_SECONDS, TimeUnit.SECONDS));
     return properties;

@@ -7,10 +7,12 @@ import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.server.RaftServer;
 
-/// Determines a Raft server's fellow voters and the transport used to reach them. This interface
-/// keeps the networking classes out of an embedded node.
+/// Configures a Raft server's group and transport: either a single voter without a network, or the
+/// masters of a cluster. This interface keeps the networking classes out of a standalone node.
 interface RaftTransport {
   /// Returns the configuration for a single voter that opens no port.
+  ///
+  /// @param told receives progress messages during a slow startup
   static RaftTransport singleVoter(Consumer<String> told) {
     return new RaftTransport() {
       @Override

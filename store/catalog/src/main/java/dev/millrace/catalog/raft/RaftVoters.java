@@ -35,6 +35,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Adds and removes Raft voters during one term of this leader, one change at a time. Thread-safe.
+///
+/// A voter's id consists of its node id and an *incarnation* number. A master that starts over with
+/// an empty log must not vote under its old id, so it first gets a new incarnation
+/// (`newIncarnation`), and then asks to become a voter (`claim`). A `VoterIdentity` is a voter's id
+/// together with its Raft group.
 final class RaftVoters implements Voters {
   /// How many election timeouts a voter must be unresponsive for before it is reported. A busy
   /// machine occasionally misses a heartbeat, which is no reason to advise removing it.
@@ -148,8 +153,9 @@ final class RaftVoters implements Voters {
     return Optional.ofNullable(damage);
   }
 
-  /// Checks that the cluster map expects this node at this Raft address. A process at another
-  /// address is running from a copied home, and must not become a voter.
+  /// Checks that the cluster's list of members expects this node at this Raft address. A process at
+  /// another address is running from a copy of the node's data directory, and must not become a
+  /// voter.
   private Member joiningMaster(NodeId node, Endpoint raft) {
     return masterPeers
         .map()
@@ -273,8 +279,10 @@ final class RaftVoters implements Voters {
     return list(1);
   }
 
-  /// @param silence the threshold at which a voter counts as unresponsive; see
-  ///   [Replica.Follower#silence]
+  /// Returns the status of each voter.
+  ///
+  /// @param silence the number of election timeouts without a response after which a voter counts
+  ///   as unresponsive; see [Replica.Follower#silence]
   private List<MasterStatus> list(int silence) {
     term.requireLasting();
     long committed = replica.commitIndex();
@@ -329,7 +337,7 @@ final class RaftVoters implements Voters {
     List<Problem> problems = new ArrayList<>();
     for (Member master : masters) {
       if (master.liveness() != Liveness.OPEN || isJoining(master, voters)) {
-        continue; // The registry reports a node that is off.
+        continue; // Stopped nodes are reported by the node registry.
       }
       problem(
               master.id(),

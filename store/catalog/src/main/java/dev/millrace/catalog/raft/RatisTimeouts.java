@@ -10,9 +10,10 @@ import org.apache.ratis.server.DivisionProperties;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.util.TimeDuration;
 
-/// Makes a running Ratis server use an adaptive [ElectionTimeout]. Ratis uses the timeout for how
-/// long a follower waits for its leader and rejects other candidates, how long a candidate waits
-/// for votes, and how long a leader waits for a quorum. Thread-safe.
+/// Makes a running server of Ratis, the Raft library, use an adaptive [ElectionTimeout] instead of
+/// a fixed one. The timeout determines how long a follower waits for its leader and rejects other
+/// candidates, how long a candidate waits for votes, and how long a leader waits for a quorum.
+/// Thread-safe.
 final class RatisTimeouts implements DivisionProperties {
   /// After losing its quorum, a leader doesn't stand for election for this many configured
   /// timeouts. If it has the longest log among the remaining masters, nobody can be elected during
@@ -49,8 +50,8 @@ final class RatisTimeouts implements DivisionProperties {
   }
 
   private static Field field(RaftServer.Division raft, String name) throws NoSuchFieldException {
-    Field field = raft.getClass().getDeclaredField(name); // house: as for the import
-    field.setAccessible(true); // house: as for the import
+    Field field = raft.getClass().getDeclaredField(name); // house: Ratis has no setter for it
+    field.setAccessible(true); // house: Ratis has no setter for this field
     return field;
   }
 

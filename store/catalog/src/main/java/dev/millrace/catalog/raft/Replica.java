@@ -39,8 +39,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A master's running replica of the catalog. It wraps the Ratis server's state and controls in
-/// Millrace's own types. Thread-safe.
+/// A master's running replica of the catalog. It wraps the state and controls of the Ratis (Raft)
+/// server in Millrace's own types. Its *seat* is this master's identity as a voter in the Raft
+/// group. Thread-safe.
 final class Replica implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Replica.class);
 
@@ -171,8 +172,9 @@ final class Replica implements AutoCloseable {
     return division.tables().applied().index();
   }
 
-  /// Runs a query after a read barrier. If this replica has already passed `barrier`, its index is
-  /// reused. Otherwise, the index comes from `readIndex` and is recorded in `barrier`.
+  /// Runs a query once this replica has applied everything that was committed before the query
+  /// began. `readIndex` supplies that log index, and `barrier` remembers it, so that further
+  /// queries with the same barrier on this replica needn't ask again.
   <R> R query(CatalogQuery<R> query, ReadBarrier barrier, LongSupplier readIndex, Duration atMost) {
     ReadBarrier.Point point =
         barrier
@@ -322,8 +324,8 @@ final class Replica implements AutoCloseable {
                 : Optional.of(MasterPeers.unavailable("the Raft server of this one has stopped")));
   }
 
-  /// Syncs the commit history, updates the checked copy of the vote, and deletes the leftovers of
-  /// failed transfers.
+  /// Does periodic file maintenance: syncs the commit history, updates the checksummed copy of the
+  /// vote, and deletes the leftovers of failed checkpoint transfers.
   void keepFiles() {
     history.sync();
     try {

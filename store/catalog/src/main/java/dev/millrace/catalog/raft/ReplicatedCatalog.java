@@ -38,8 +38,9 @@ import org.rocksdb.Checkpoint;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The catalog on one master of a cluster. The leader executes commands. Any master can serve a
-/// query, once a quorum has confirmed the leader. Thread-safe.
+/// The catalog on one master of a cluster, replicated with Raft. The leader executes commands. Any
+/// master can serve a query, once a quorum has confirmed the leader. While this master is the
+/// leader, it also runs the leader's background tasks (*duties*). Thread-safe.
 ///
 /// The folder must either have been set up by [CatalogFolder#found] or be empty. A master whose
 /// folder is empty or unusable automatically gets a copy from the leader and becomes a voter.
@@ -50,6 +51,9 @@ public final class ReplicatedCatalog implements CatalogMaster, CatalogBackup {
   /// Normally, the start or end of a term wakes it.
   private static final Duration DUTIES_POLL = Duration.ofSeconds(2);
 
+  /// The state that exists only while this master is the leader.
+  ///
+  /// @param voters adds and removes voters
   private record Leading(LeaderTerm term, RaftVoters voters, Ticker maintenance) {}
 
   private final CatalogConfig config;
@@ -254,8 +258,8 @@ public final class ReplicatedCatalog implements CatalogMaster, CatalogBackup {
     return replica.voter().equals(asked) ? replica.committed() : List.of();
   }
 
-  /// Stores again any versions that the cluster has lost, but that this master has in a diverged
-  /// copy. Call it periodically, from a single thread.
+  /// Recovers file versions that the cluster has lost, but that this master still has in a catalog
+  /// copy that it set aside (a [DivergedCopy]). Call it periodically, from a single thread.
   ///
   /// @param store reads a version and stores it in the given bucket, which may not exist yet
   public void recoverLost(BiConsumer<StoredVersion, BucketName> store) {
@@ -321,8 +325,8 @@ public final class ReplicatedCatalog implements CatalogMaster, CatalogBackup {
     };
   }
 
-  /// Returns the feature format of this master's replica, or 0 while the replica is empty or
-  /// closed.
+  /// Returns the storage format version of this master's replica, or 0 while the replica is empty
+  /// or closed.
   public int storedFormat() {
     try {
       return replica().catalog().read(StoredFormat::of);

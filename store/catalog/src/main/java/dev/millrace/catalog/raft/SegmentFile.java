@@ -16,8 +16,9 @@ import org.apache.ratis.thirdparty.com.google.protobuf.CodedInputStream;
 import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
 import org.jspecify.annotations.Nullable;
 
-/// Parses a segment of Ratis' log without using Ratis. The layout is that of
-/// `SegmentedRaftLogFormat` in Ratis 3.3.0:
+/// Parses one segment file of the Raft log without using Ratis, the library that wrote it, so that
+/// damage can be told apart from a write that a crash interrupted (a *torn* write). The layout is
+/// that of `SegmentedRaftLogFormat` in Ratis 3.3.0:
 ///
 /// ```
 /// | "RaftLog1" | entry | entry | ... | 00 00 00 ... |
@@ -132,7 +133,8 @@ final class SegmentFile {
         | (bytes[at + 3] & 0xff);
   }
 
-  /// The first intact entry after `offset` whose index is greater than `index`.
+  /// Searches the bytes after `offset` for an intact entry whose index is greater than `index`, and
+  /// returns the index of the first one found.
   OptionalLong intactAfter(int offset, long index) {
     for (int at = offset + 1; at < bytes.length - CRC_BYTES; at++) {
       Extent extent = bytes[at] == 0 ? null : extentAt(at);

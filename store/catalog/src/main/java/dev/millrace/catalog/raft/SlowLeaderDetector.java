@@ -13,10 +13,10 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Makes a leader step down if its disk or network link is holding the cluster back. Otherwise it
-/// would stay the leader: Ratis commits nothing that the leader's own log lacks, but its heartbeats
-/// don't need the disk, so no election would start. The steps must run on their own thread, which
-/// never waits for the log. See decision 192.
+/// Makes a Raft leader step down if its disk or network link is holding the cluster back. Otherwise
+/// it would stay the leader: Ratis commits nothing until the leader's own log has it, but
+/// heartbeats don't need the disk, so no election would start. Call `step` periodically from a
+/// dedicated thread that never waits for the log. See decision 192.
 record SlowLeaderDetector(
     VoterMembership membership, MasterPeers masterPeers, Supplier<WriteLatency> latency) {
   /// A quorum of the other masters must be this many times as fast, so that a load that slows all

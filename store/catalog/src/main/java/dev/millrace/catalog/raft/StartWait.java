@@ -3,8 +3,9 @@ package dev.millrace.catalog.raft;
 import java.time.Duration;
 import java.util.function.Consumer;
 
-/// Decides how long a sole voter waits to be elected at startup. After a crash it first replays the
-/// end of its log, which may take arbitrarily long. Not thread-safe.
+/// Decides how long a catalog that is its own only Raft voter waits to be elected at startup. After
+/// a crash it first replays the end of its log, which may take arbitrarily long, so only time
+/// without any entries to replay counts towards the limit. Not thread-safe.
 final class StartWait {
   /// The time between two calls of [#goesOn].
   static final Duration STEP = Duration.ofSeconds(5);
@@ -20,7 +21,8 @@ final class StartWait {
     this.told = told;
   }
 
-  /// Whether to wait for another step, given the indexes of the log.
+  /// Returns whether to wait for another `STEP`, given the log's applied and committed indexes.
+  /// Also reports the progress of the replay.
   boolean goesOn(long applied, long committed) {
     if (applied >= committed) {
       return ++idleSteps < IDLE_STEPS;

@@ -19,9 +19,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Protects the two files that Ratis trusts without a checksum, the vote and the voters, by keeping
-/// checksummed copies of them. It also keeps a marker that distinguishes the original Raft folder
-/// from a copy. Each file consists of its content and a CRC32C. Thread-safe.
+/// Protects the two files that Ratis (the Raft library) trusts without a checksum: this master's
+/// vote, and the list of voters. It keeps a copy of each, followed by a CRC32C. It also keeps a
+/// marker that distinguishes the original Raft folder from a copy of it. Thread-safe.
 final class VoteFiles {
   private static final Logger LOG = LoggerFactory.getLogger(VoteFiles.class);
 

@@ -20,9 +20,13 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Keeps this master among the voters. It opens the local replica of the catalog, reopens it after
-/// a failure, replaces it if it is unfit for use, and asks the leader to make it a voter until it
-/// is one. See decision 26.
+/// Keeps this master among the Raft voters. It opens the local replica of the catalog, reopens it
+/// after a failure, replaces it if it is unfit for use, and asks the leader to make it a voter
+/// (claims a *seat*) until it is one. See decision 26.
+///
+/// An unfit replica is replaced by an empty one with a new voter identity, called an *incarnation*.
+/// A replica has *diverged* if it has committed changes that another master lacks. The *lineage*
+/// increases whenever the cluster's catalog is restored or recovered.
 ///
 /// ```
 /// CLOSED ──opened──► OPEN ──claim granted──► SEATED ──failure──► CLOSED
@@ -115,7 +119,7 @@ final class VoterMembership implements AutoCloseable {
     unfit = reason;
   }
 
-  /// Verifies the tables, and retires the copy if they are damaged.
+  /// Verifies the replica's tables, and requests its replacement if they are damaged.
   void verify(Replica open) {
     try {
       open.catalog().verify();
@@ -151,8 +155,9 @@ final class VoterMembership implements AutoCloseable {
       }
       long doubtfulTerm = folder.votes(identity).suspiciousTerm().orElse(0);
       long highestTerm = others.stream().mapToLong(State::term).max().orElse(doubtfulTerm);
-      // If no new incarnation is granted, keep the term. A term that is too high only costs an
-      // election.
+      // The vote file has a term far above the other masters', which suggests damage, so ask for a
+      // new incarnation. If none is granted, keep the term, because a term that is too high only
+      // costs an election.
       if (doubtfulTerm > highestTerm + 1
           && reincarnate(
               "its vote file names term " + doubtfulTerm + ", the others know " + highestTerm)) {
@@ -187,7 +192,8 @@ final class VoterMembership implements AutoCloseable {
     return known;
   }
 
-  /// Sets this replica aside if a master that contradicts it leads a quorum without this master.
+  /// Sets this replica aside if a master whose commit history contradicts it leads a quorum that
+  /// doesn't include this master. Returns whether the replica was set aside.
   private boolean yieldToDiverged(DivergenceDetector known) {
     for (NodeId other : known.remaining()) {
       if (reincarnate(
@@ -201,8 +207,8 @@ final class VoterMembership implements AutoCloseable {
     return false;
   }
 
-  /// Compares commit histories with the leader once per term. Two leaders may have had the same
-  /// term, in which case one's entries wouldn't necessarily displace the other's.
+  /// Compares commit histories with the leader once per term. If two leaders have had the same term
+  /// number, Raft's own log matching wouldn't necessarily replace one's entries with the other's.
   private void compareWithLeader(Replica open, DivergenceDetector known) {
     long term = open.term();
     if (term > comparedTerm

@@ -137,7 +137,8 @@ public final class RocksTables implements CatalogTables, AutoCloseable {
       latest = own(new ReadOptions());
       LRUCache cache = own(new LRUCache(BLOCK_CACHE_BYTES));
       plain = own(familyOptions(CompressionType.LZ4_COMPRESSION, cache));
-      // Encrypted bytes and random ids don't compress.
+      // The `versions` table is stored without compression, because encrypted bytes and random ids
+      // don't compress.
       versionOptions =
           own(familyOptions(CompressionType.NO_COMPRESSION, cache))
               .setEnableBlobFiles(true)
@@ -191,6 +192,9 @@ public final class RocksTables implements CatalogTables, AutoCloseable {
         name.getBytes(UTF_8), name.equals(Table.VERSIONS.storedName()) ? versionOptions : plain);
   }
 
+  /// Associates an opened column family with its table. An unknown family is ignored if it is
+  /// empty.
+  ///
   /// @throws MillraceException HOME_VERSION for an unknown family that has rows
   private void adopt(String name, ColumnFamilyHandle family) throws RocksDBException {
     for (Table table : Table.values()) {
@@ -411,7 +415,7 @@ public final class RocksTables implements CatalogTables, AutoCloseable {
     return applied;
   }
 
-  /// Writes all that is in memory to files. Thread-safe.
+  /// Flushes all changes that are only in memory to files. Thread-safe.
   ///
   /// @throws MillraceException UNAVAILABLE when closed
   public void flush() {

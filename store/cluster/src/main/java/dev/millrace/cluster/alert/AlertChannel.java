@@ -11,7 +11,7 @@ public interface AlertChannel {
   /// @param text a single printable line
   /// @param advice what the operator should do, shown only when the alert begins
   record Notice(String key, String text, boolean begun, String advice) {
-    /// An alert about the store.
+    /// Creates a notice about the store's health, which advises running `millrace health`.
     public static Notice ofStore(String key, String text, boolean begun) {
       return new Notice(key, text, begun, "see 'millrace health'");
     }

@@ -24,8 +24,8 @@ public final class AlertRules {
   private static final String DISK = "disk-full/";
   private static final String ABSENT = "disk-absent/";
 
-  /// A disk becomes nearly full when its free share drops below `FULL_BELOW`, and stays so until it
-  /// reaches `FULL_UNTIL`.
+  /// A disk becomes nearly full when less than `FULL_BELOW` of its usable space is free, and stays
+  /// so until `FULL_UNTIL` is free. The gap keeps the alert from flapping.
   private static final double FULL_BELOW = 0.10;
 
   private static final double FULL_UNTIL = 0.15;
@@ -75,8 +75,8 @@ public final class AlertRules {
     return alerts;
   }
 
-  /// Adds the alert for lost or endangered files. An unfinished count assumes that unchecked copies
-  /// are good, so any losses that it reports are real.
+  /// Adds the alert for lost or endangered files. While the leader is still counting copies, it
+  /// assumes that unchecked copies are good, so any losses that it already reports are real.
   private static void addFiles(
       Redundancy ledger, Map<String, String> before, Map<String, String> alerts) {
     if (ledger.lost() > 0 || (!ledger.counting() && ledger.atRisk() > 0)) {

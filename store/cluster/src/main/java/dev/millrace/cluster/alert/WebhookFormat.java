@@ -28,7 +28,8 @@ public enum WebhookFormat {
       "body":[{"type":"RichTextBlock","inlines":[{"type":"TextRun","text":TEXT}]}]}}]}\
       """;
 
-  /// This format's value of `alerts.format`.
+  /// Returns the name that selects this format in the setting `alerts.format`, such as
+  /// `google-chat`.
   public String word() {
     return name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
@@ -38,7 +39,7 @@ public enum WebhookFormat {
     return Stream.of(values()).filter(format -> format.word().equals(word)).findFirst();
   }
 
-  /// Lists the words of all formats, for messages.
+  /// Lists the setting values of all formats, for error messages.
   public static String words() {
     return Stream.of(values()).map(WebhookFormat::word).collect(Collectors.joining(", "));
   }

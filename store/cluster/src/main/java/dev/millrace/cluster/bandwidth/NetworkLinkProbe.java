@@ -35,17 +35,17 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Detects whether this node's own network link is slow. It measures only when chunk requests take
-/// long although there is little traffic. It then downloads from two other machines at once, and
-/// uploads to them.
+/// Detects whether this node's own network link (its "line") is slow. It measures only when chunk
+/// requests take long although there is little traffic. It then downloads from two other machines
+/// at once, and uploads to them. A link that is extremely slow is said to *crawl*.
 ///
 /// A saturated link is not slow, so all traffic on the link counts. An overloaded machine is not
 /// slow either: it also delays empty calls, and such a measurement is ignored.
 ///
-/// Either end can slow a transfer down, so the node asks its peers to measure their side before it
-/// reports itself. For example, if A and B can each upload only 1 Mbit/s, C downloads at 2 Mbit/s.
-/// A and B turn out to be even slower, so C reports nothing. A uploads at 1 Mbit/s while B
-/// downloads quickly from C, so A reports its own link.
+/// Either end can slow a transfer down, so the node asks its peers to measure their side (a
+/// cross-check) before it reports itself. For example, if A and B can each upload only 1 Mbit/s, C
+/// downloads at 2 Mbit/s. A and B turn out to be even slower, so C reports nothing. A uploads at 1
+/// Mbit/s while B downloads quickly from C, so A reports its own link.
 ///
 /// One thread calls [#step]; the rest is thread-safe. See decision 193.
 public final class NetworkLinkProbe {
@@ -146,6 +146,8 @@ public final class NetworkLinkProbe {
             + (slowLine.isPresent() && !isVerySlow() ? REST_OF_USABLE_LINE : REST).toNanos();
   }
 
+  /// Returns whether chunk requests have been in progress for `BUSY_STEPS` steps in a row while the
+  /// link carried little traffic.
   private boolean isSuspect() {
     busySteps = requests.getAsInt() > 0 ? busySteps % BUSY_STEPS + 1 : 0;
     if (busySteps == 1) {
@@ -169,7 +171,9 @@ public final class NetworkLinkProbe {
         : Math.min(download, ownRate(nodes, Direction.UPLOAD));
   }
 
-  /// Returns the better of two measurements in bytes per second, if this node's link limits them.
+  /// Measures this node's link in one direction, in bytes per second. A slow result is normally
+  /// measured again, and the better one counts. Returns `NOT_SLOW` if the peers' links turn out to
+  /// be the bottleneck.
   private long ownRate(List<NodeId> nodes, Direction direction) {
     Result result = transfers.measure(nodes, direction);
     long rate = networkRate(result);
@@ -218,7 +222,8 @@ public final class NetworkLinkProbe {
         return false;
       }
     }
-    // In a tie, all links may be equally slow, unless this one is fast in the other direction.
+    // If the peers are no faster than this node, all links may be equally slow. Blame the peers
+    // only if this node is slightly faster than they are, or much faster in the other direction.
     return rate > best * SLIGHTLY_FASTER
         || transfers.measure(nodes, direction.opposite()).bytesPerSecond() > rate * MUCH_FASTER;
   }

@@ -16,8 +16,9 @@ import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.Gatherers;
 
-/// Times a few small transfers between this node and its peers, for [NetworkLinkProbe].
-/// Thread-safe.
+/// Times a few small transfers between this node and its peers, so that [NetworkLinkProbe] can tell
+/// whether the network link is slow. It alternates empty calls with calls that carry a 64 KiB piece
+/// of data, and compares their durations. Thread-safe.
 record ProbeTransfers(Peers peers, Supplier<MachineTraffic> traffic, Clock clock) {
   static final int PIECE_BYTES = 64 << 10;
 
@@ -56,7 +57,7 @@ record ProbeTransfers(Peers peers, Supplier<MachineTraffic> traffic, Clock clock
     }
 
     /// Whether even the fastest piece took the whole measurement period. A full queue on the link
-    /// delays empty calls too, which hides the contrast between the two.
+    /// delays empty calls too, so comparing the two kinds of call shows nothing in this case.
     boolean starved() {
       return !refused() && pieceNanos >= MEASURED.toNanos();
     }
@@ -70,6 +71,8 @@ record ProbeTransfers(Peers peers, Supplier<MachineTraffic> traffic, Clock clock
     }
   }
 
+  /// The result of one measurement.
+  ///
   /// @param bytesPerSecond a lower bound of the link's bandwidth
   /// @param carriedBytes the traffic of all programs during the measurement
   record Result(long bytesPerSecond, long carriedBytes, List<Timing> timings) {}
@@ -119,7 +122,8 @@ record ProbeTransfers(Peers peers, Supplier<MachineTraffic> traffic, Clock clock
       }
       pieceNanos.add(clock.nanoTime() - startNanos);
     }
-    // A link that was idle may let the first pieces pass at once.
+    // Use only the second half of the pieces, because a link that was idle may let the first ones
+    // through in a burst.
     return new Timing(
         peer,
         Collections.min(pieceNanos.subList(pieceNanos.size() / 2, pieceNanos.size())),

@@ -52,7 +52,7 @@ public final class ClusterDuties {
     this.peers = peers;
   }
 
-  /// Lets masters and gateways ask this node.
+  /// Lets masters and gateways request the status of this node's background tasks.
   public static Registration serve(Procedures procedures, Duties duties) {
     return procedures.serve(
         STATES, (_, _) -> Bytes.copyOf(DutyState.write(duties.states()).getBytes(UTF_8)));
@@ -124,9 +124,9 @@ public final class ClusterDuties {
         .toList();
   }
 
-  /// Returns a reminder for each live node whose task status is unknown; `health` reports the other
-  /// nodes anyway. They are reminders rather than problems, because a cluster must stay healthy
-  /// during an upgrade.
+  /// Returns a reminder for each live node whose task status is unknown. Nodes that aren't live are
+  /// left out, because `health` reports them anyway. These are reminders rather than problems,
+  /// because older releases don't respond, and a cluster must stay healthy during an upgrade.
   public List<Problem> reminders() {
     List<Problem> reminders = new ArrayList<>();
     for (Member member : view.map().members()) {

@@ -11,8 +11,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/// Derives `health` problems and alerts from the status of the nodes' background tasks. Has no side
-/// effects.
+/// Derives `health` problems and alerts from the status of the nodes' background tasks (duties).
+/// Has no side effects.
 public record DutyHealth(List<NodeDuties> nodes) {
   private static final String ALERT = "duty/";
 
@@ -42,8 +42,10 @@ public record DutyHealth(List<NodeDuties> nodes) {
     return problems;
   }
 
-  /// Returns the active alerts. An alert in `told` ends only when its task is known to be working
-  /// or gone, so a restart or a new leader doesn't end any.
+  /// Returns the active alerts. An alert that has been reported ends only when its task is known to
+  /// be working or gone, so a restart or a new leader doesn't end any.
+  ///
+  /// @param told the alerts that have been reported and not yet resolved, by key
   public Map<String, String> alerts(Map<String, String> told) {
     Map<String, String> alerts = new TreeMap<>();
     for (NodeDuties node : nodes) {

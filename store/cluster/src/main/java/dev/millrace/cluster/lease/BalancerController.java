@@ -30,10 +30,11 @@ import java.util.Optional;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 
-/// Grants and renews the primary balancer's lease. It runs on the leader for one term. Thread-safe.
-/// See decision 36.
+/// Decides which node is the primary balancer (the job scheduler), by granting and renewing a
+/// lease. Each grant has a higher *epoch*, with which the catalog rejects commands from a replaced
+/// balancer. This class runs on the Raft leader for one term. Thread-safe. See decision 36.
 ///
-/// The holder keeps its epoch until the lease passes to the *auxiliary*, which is the best other
+/// The holder keeps the lease until it passes to the *auxiliary*, which is the best other
 /// candidate. That happens when the lease lapses, when the holder has no jobs and the auxiliary is
 /// better placed, or when the auxiliary can reach all nodes and the holder can't.
 public final class BalancerController implements Registration {
@@ -43,8 +44,9 @@ public final class BalancerController implements Registration {
   /// merely busy, and a takeover would add to the load.
   static final Duration GRACE = Duration.ofSeconds(5);
 
-  /// Each lineage starts its own range of epochs, because a restored catalog may have an older
-  /// epoch than the workers have seen.
+  /// Each restore or recovery of the catalog starts a new *lineage*, which gets its own range of
+  /// epochs. Otherwise a restored catalog could grant an older epoch than the workers have already
+  /// seen.
   static final long EPOCHS_PER_LINEAGE = 100_000;
 
   private static final Problem OLD_FORMAT =
@@ -64,6 +66,8 @@ public final class BalancerController implements Registration {
           true);
 
   /// The holder's details, which are stored in the lease so that the next leader knows them too.
+  ///
+  /// @param nonce a random number that changes whenever the node gives up the lease or restarts
   private record Holder(NodeId node, long nonce, long pid, long sinceMillis) {
     static Holder parse(String text) {
       String[] fields = text.split("/", -1);
@@ -150,8 +154,8 @@ public final class BalancerController implements Registration {
     return new LeaseResponse(0, auxiliary);
   }
 
-  /// Whether the cluster's format supports fencing. A master on an older release would execute
-  /// commands from any epoch.
+  /// Whether the cluster's storage format supports rejecting commands from an old epoch (fencing).
+  /// A master on an older release would execute commands from any epoch.
   private boolean canFence() {
     return format.getAsInt() >= FeatureFormat.JOBS;
   }

@@ -12,7 +12,9 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
-/// One epoch of the balancer's lease, as its holder sees it. Thread-safe.
+/// The lease that makes this node the primary balancer (job scheduler), as its holder sees it. An
+/// instance covers one grant, which is identified by its *epoch*. The catalog rejects commands that
+/// carry an old epoch. Thread-safe.
 ///
 /// ```
 /// valid ⇄ paused     paused unless a renewal sent within the last second has succeeded

@@ -16,8 +16,8 @@ import java.util.Optional;
 import java.util.function.BiPredicate;
 import java.util.function.Supplier;
 
-/// Tracks the nodes that request the balancer's lease, and ranks them. Does no I/O. Not
-/// thread-safe.
+/// Tracks the nodes that request the lease to be the primary balancer (job scheduler), and ranks
+/// them. Does no I/O. Not thread-safe.
 final class LeaseCandidates {
   /// A node that has not asked for this long is not a candidate.
   static final Duration IDLE_TIMEOUT = Duration.ofSeconds(3);
@@ -71,6 +71,9 @@ final class LeaseCandidates {
         && !cuts.affects(candidate.id());
   }
 
+  /// Orders nodes from best to worst. In order of importance, a node should be reachable by all
+  /// others, be in service, be outside the leader's failure domain, have the balancer role, and not
+  /// be the leader.
   private Comparator<Member> preference(ClusterMap map) {
     Partitions cuts = partitions.get();
     String leadersDomain = map.member(leader).map(Member::domain).orElse("");

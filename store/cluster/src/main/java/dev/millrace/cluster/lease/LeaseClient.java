@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Takes part in the election of the primary balancer on behalf of one node, by requesting and
-/// renewing the lease. Not thread-safe.
+/// Requests and renews, on behalf of one node, the lease that makes it the primary balancer (job
+/// scheduler). The leading master grants the lease, each time with a new epoch. Not thread-safe.
 public final class LeaseClient implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(LeaseClient.class);
 

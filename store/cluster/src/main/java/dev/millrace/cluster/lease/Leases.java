@@ -13,15 +13,18 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The leader's table of leases for one term. A change of holder goes through the Raft log, while
-/// renewals are kept only in memory. Not thread-safe. The caller must confirm the term between
-/// receiving a request and responding to it, so that a deposed leader can't renew anything.
+/// The Raft leader's table of named leases, for one term. A change of holder goes through the Raft
+/// log and increases the lease's *epoch*, while renewals are kept only in memory. Not thread-safe.
+/// Between receiving a request and responding to it, the caller must confirm that it is still the
+/// leader, so that a deposed leader can't renew anything.
 ///
 /// A previous leader may have renewed a lease just before this term began, so each lease counts as
 /// renewed at the moment it is read from the catalog.
 final class Leases {
   private static final Logger LOG = LoggerFactory.getLogger(Leases.class);
 
+  /// A lease and the time of its last renewal.
+  ///
   /// @param recorded false if the command that records the lease failed. The command may still be
   ///   executed, so its epoch is used up, and the next grant must go through the log
   private record Held(Lease lease, long renewedNanos, boolean recorded) {}

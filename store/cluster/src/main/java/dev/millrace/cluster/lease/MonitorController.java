@@ -26,8 +26,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/// Serves the machines' monitors (supervisor processes). It runs on the leader for one term. Each
-/// machine has one lease, which represents the state of its monitor. Thread-safe.
+/// Tracks the *monitors*, which are the supervisor processes that restart each machine's nodes. If
+/// one stops reporting, another machine's monitor may restart it. This class runs on the Raft
+/// leader for one term. Thread-safe.
+///
+/// Each machine has one lease, which represents the state of its monitor:
 ///
 /// ```
 /// running     the monitor holds the lease, and renews it with each report

@@ -11,7 +11,8 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// Adds and revokes client keys, as pure functions of the registry.
+/// Adds and revokes client keys, which are credentials for programs that use the ZeroMQ protocol.
+/// Each method returns an updated copy of the cluster's registry.
 final class ClientKeyRules {
   static final int KEYS = 256;
 
@@ -19,7 +20,9 @@ final class ClientKeyRules {
 
   private ClientKeyRules() {}
 
-  /// @param format the feature format in force
+  /// Adds a key, after checking its name, its permissions and the limit on the number of keys.
+  ///
+  /// @param format the storage format version that the cluster uses
   static Registry add(Registry registry, ClientKey key, int format) {
     if (format < FeatureFormat.JOBS) {
       throw new MillraceException(

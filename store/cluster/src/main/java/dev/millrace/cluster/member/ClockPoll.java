@@ -25,9 +25,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
-/// Reads the clocks of the members that vote on the time. These are all the masters, plus enough
-/// storage nodes to make three voters. It needs no leader, so it works before the first election.
-/// Thread-safe.
+/// Reads the clocks of several cluster members, so that a majority can outvote one wrong clock (see
+/// [ClockVote]). The voters are all the masters, plus enough storage nodes to make three. It needs
+/// no leader, so it works before the first election. Thread-safe.
 public final class ClockPoll implements Registration {
   private static final Procedure<Done, Long> READ =
       new Procedure<>(
@@ -45,8 +45,10 @@ public final class ClockPoll implements Registration {
   /// How long a member's last reading counts if the member stops responding.
   private static final Duration VALID_FOR = Duration.ofMinutes(1);
 
-  /// @param atNanos when the response arrived, so that network delay never makes a clock appear to
-  ///   be ahead
+  /// A voter's clock reading.
+  ///
+  /// @param atNanos when the response arrived. Using the arrival time means that network delay
+  ///   never makes a clock appear to be ahead
   private record Response(long millis, long atNanos) {}
 
   private final ClusterView view;

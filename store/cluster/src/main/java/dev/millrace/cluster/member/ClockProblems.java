@@ -12,7 +12,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 
-/// Builds the `health` problems that concern clocks.
+/// Builds the warnings about wrong clocks that `millrace health` shows.
 public final class ClockProblems {
   /// The smallest clock discrepancy that is considered serious. Switching a machine off overnight
   /// causes a smaller one.
@@ -43,10 +43,13 @@ public final class ClockProblems {
     return problems;
   }
 
-  /// Reports an unconfirmed clock jump, and any future dates left by an earlier jump.
+  /// Reports a clock jump that Millrace hasn't accepted yet, and any future dates left by an
+  /// earlier jump. After a jump, `clock` gives a range for the true time: locks and expiry use the
+  /// earliest, and new files the latest.
   ///
   /// @param peakMillis the latest date that the catalog has ever given to a change
-  /// @param datesGoBack whether the format in force lets the catalog return to earlier dates
+  /// @param datesGoBack whether the cluster's storage format allows new changes to be dated earlier
+  ///   than that
   public static List<Problem> ofStore(Clock clock, long peakMillis, boolean datesGoBack) {
     long latest = clock.latestMillis();
     long now = clock.currentMillis();

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 public final class DiskProbe {
   static final Duration HUNG = Duration.ofSeconds(5);
 
-  /// A disk is slow when [#ROUNDS] probes in a row take this long.
+  /// A disk is slow when [#ROUNDS] probes in a row take at least this long.
   private static final Duration SLOW = Duration.ofSeconds(1);
 
   private static final int ROUNDS = 3;
@@ -40,7 +40,7 @@ public final class DiskProbe {
   private volatile Sample last;
   private final AtomicInteger slowRounds = new AtomicInteger();
 
-  /// @param folders the folders to probe. The first must be in the node's home
+  /// @param folders the folders to probe. The first must be in the node's data directory (its home)
   public DiskProbe(List<Path> folders, Clock clock) {
     this(folders, folder -> touch(folder, clock), clock);
   }
@@ -77,7 +77,8 @@ public final class DiskProbe {
         : known;
   }
 
-  /// Whether a probe of the home has been blocked for at least `HUNG`, and still is.
+  /// Whether a probe of the node's data directory has been blocked for at least `HUNG`, and still
+  /// is.
   public boolean homeHangs() {
     Running now = running;
     return now != null

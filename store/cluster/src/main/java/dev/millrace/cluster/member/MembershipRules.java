@@ -10,8 +10,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
 
-/// The membership changes that don't result from a HELLO message, as pure functions of the
-/// registry.
+/// The changes to the cluster's list of members (the *registry*) other than admitting a node, which
+/// [NodeAdmission] decides. Each method returns an updated copy of the registry.
 final class MembershipRules {
   /// The number of removed nodes that are remembered, so that they can be told of their removal if
   /// they return. Older ones are treated as unknown.
@@ -49,13 +49,14 @@ final class MembershipRules {
         registry.clients());
   }
 
-  /// Builds the first registry of a lineage, when a cluster is founded or after its catalog was
-  /// restored or recovered.
+  /// Builds the first registry of a *lineage*: a new history that begins when a cluster is founded,
+  /// or its catalog is restored or recovered.
   ///
-  /// Node starts and revocations may have been lost with the end of the log, so the new registry
-  /// has no start nonces, join tokens or client keys.
+  /// A restore may have lost the latest node starts and revocations, so the new registry has no
+  /// join tokens or client keys, and doesn't record which start of each node was approved last.
   ///
-  /// @param members the members from the catalog or from the leader's map, whichever is newer
+  /// @param members the members from the catalog or from the leader's cluster map, whichever is
+  ///   newer
   static Registry beginLineage(
       Registry old, long lineage, List<Member> members, Bytes secrets, long nowMillis) {
     Registry rest = old;

@@ -29,13 +29,15 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/// Decides whether to admit a node, given its HELLO message. It has no side effects: a refusal is
-/// thrown as an exception.
+/// Decides whether the leader admits a node to the cluster, given the HELLO message that the node
+/// sends when it connects. A new node joins with a token. A member that restarts gets a higher
+/// *generation* number, which exposes a node that is started from an old copy of its data directory
+/// (its *home*). This class has no side effects: a refusal is thrown as an exception.
 ///
 /// @param from the node's identity, whose key has been verified
 /// @param running the [#conflictingMembers] that have just responded to a probe
 /// @param nowMillis the leader's time when the HELLO arrived
-/// @param format the feature format in force
+/// @param format the storage format version that the cluster uses
 record NodeAdmission(Identity from, Hello hello, Set<NodeId> running, long nowMillis, int format) {
 
   private static final Pattern LOOPBACK = Pattern.compile("localhost|127\\.[0-9.]+|::1|(0:){7}1");
@@ -81,7 +83,8 @@ record NodeAdmission(Identity from, Hello hello, Set<NodeId> running, long nowMi
     Optional<Row> own =
         registry.row(from.node()).filter(row -> row.member().curveKey().equals(from.curveKey()));
     return switch (hello.claim()) {
-      // A node that is already registered has missed its WELCOME, so don't use up the token again.
+      // A node that is already registered is retrying because it missed the leader's response, so
+      // don't use up the token again.
       case Hello.Join join -> own.isPresent() ? registry : join(registry, join);
       case Hello.Rejoin member ->
           grant(
@@ -118,6 +121,10 @@ record NodeAdmission(Identity from, Hello hello, Set<NodeId> running, long nowMi
     return enter(TokenRules.use(registry, token), new Row(member, Bytes.EMPTY, nowMillis));
   }
 
+  /// Approves the start of an existing member, and decides its generation. A repeated request for
+  /// the same start (with the same nonce) keeps its generation. If the registry has no nonce, as
+  /// after a join or a restore, the rules are more lenient. Otherwise the generation must have
+  /// increased, or the data directory is an old copy.
   private Registry grant(Registry registry, Row row, NodeStart start) {
     Member known = row.member();
     String other =

@@ -58,12 +58,13 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Manages cluster membership on the leader, for one term. It admits new nodes, approves the
-/// restarts of existing nodes, monitors them, and publishes the cluster map. Thread-safe.
+/// Manages cluster membership on the Raft leader, for one term. It admits new nodes, approves the
+/// restarts of existing nodes, monitors them, and publishes the *cluster map*, which tells every
+/// node about the others. Thread-safe.
 ///
-/// Each change reads the registry from the catalog, applies a pure function to it, and writes it
-/// back if its revision is unchanged. The read is linearizable, so a deposed leader can neither
-/// admit nor refuse a node.
+/// The members, join tokens and client keys are stored in the catalog as the *registry*. Each
+/// change reads the registry, applies a pure function to it, and writes it back if its revision is
+/// unchanged. The read is linearizable, so a deposed leader can neither admit nor refuse a node.
 public final class NodeController
     implements MemberRegistry, Credentials, KeyRegister, Registration {
   private static final int TOKEN_ID_DIGITS = 12;
@@ -117,7 +118,8 @@ public final class NodeController
             duties.start(Duty.REGISTRY, this::settle));
   }
 
-  /// Reads the registry from the catalog. The first leader of a lineage creates it.
+  /// Reads the registry from the catalog. If the cluster has just been founded, or its catalog
+  /// restored (which starts a new lineage), this first writes a new registry.
   private static StoredRegistry registryOfLineage(
       LeadershipTerm term, Membership membership, Clock clock) {
     SessionListener sessionListener = membership.sessionListener();

@@ -14,7 +14,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/// Builds the `health` problems that concern the cluster's members.
+/// Builds the warnings that `millrace health` shows about cluster members: nodes that are lost,
+/// slow or unreachable.
 final class NodeProblems {
   static final Problem NETWORK_FAULT =
       new Problem(

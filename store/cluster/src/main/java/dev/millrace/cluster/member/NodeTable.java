@@ -13,7 +13,8 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
-/// The leader's failure detector, which tracks each node's liveness. It does no I/O, and the caller
+/// The leader's failure detector, which tracks each node's liveness. `OPEN` means that the node is
+/// alive and connected, and `lost-after` is a setting. This class does no I/O, and the caller
 /// supplies the time. Not thread-safe.
 ///
 /// ```
@@ -24,19 +25,21 @@ import java.util.stream.IntStream;
 ///                                     response in a new session
 /// ```
 ///
-/// A node shows that it is alive through heartbeats (UDP) and responses to probes (ZeroMQ).
-/// Responses alone keep it open. Heartbeats alone keep it open for only [#HEARTBEAT_CREDIT] after
-/// its last response, because a node that can't take orders is of no use.
+/// A node shows that it is alive through heartbeats (UDP, also called pulses) and responses to
+/// probes (ZeroMQ). Responses alone keep it open. Heartbeats alone keep it open for only
+/// [#HEARTBEAT_CREDIT] after its last response, because a node that can't receive requests is of no
+/// use.
 ///
 /// A node that recently returned from a long silence is assumed to be merely busy. It may then be
 /// silent for twice that long, up to half of `lost-after`, before it becomes suspect again.
 ///
-/// The table keeps its own time, which advances only when it is stepped. A leader that was paused
-/// therefore doesn't conclude that the other nodes went silent.
+/// The table keeps its own time, which advances only in `step`. A leader that was paused therefore
+/// doesn't conclude that the other nodes went silent.
 final class NodeTable {
   static final Duration SUSPECT_AFTER = Duration.ofSeconds(1);
 
-  /// Long enough to replace a control connection that has gone silent.
+  /// How long heartbeats alone keep a node open. It is long enough to replace a control connection
+  /// that has gone silent.
   static final Duration HEARTBEAT_CREDIT = Duration.ofSeconds(4);
 
   /// The most that one step advances the table's time.
@@ -51,10 +54,10 @@ final class NodeTable {
     final RecentMaximum silences;
     Liveness liveness;
 
-    /// How long the node had been silent at the last step, or 0 while it is not present.
+    /// How long the node had been silent at the last step, or 0 if it has no session.
     long silenceNanos;
 
-    /// Whether the node's current generation has had a session since the node was last lost.
+    /// Whether the node has had a session with the leader since it was last restarted or lost.
     boolean present;
 
     long heartbeatNanos;

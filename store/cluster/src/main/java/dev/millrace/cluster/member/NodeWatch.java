@@ -41,8 +41,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Probes the members, advances the [NodeTable], and publishes a new cluster map after each change.
-/// Thread-safe. See decision 27.
+/// Monitors the cluster's members on the leader. It probes them, feeds their responses and
+/// heartbeats (pulses) to the failure detector ([NodeTable]), and publishes a new *cluster map*
+/// after each change. The map lists the members and their liveness, and its *epoch* is its version
+/// number. Thread-safe. See decision 27.
 final class NodeWatch implements Registration {
   private static final long PROBE_EVERY_NANOS = Duration.ofSeconds(1).toNanos();
 
@@ -68,7 +70,7 @@ final class NodeWatch implements Registration {
     volatile long probedEpoch;
 
     /// Whether the leader opens a connection to the node, rather than waiting for it to connect. It
-    /// stays set for the whole term, because orders may be in flight on that connection.
+    /// stays set for the whole term, because requests may be in flight on that connection.
     volatile boolean summoned;
 
     void said(Ready said) {

@@ -18,8 +18,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/// Creates, checks and revokes join tokens, as pure functions of the registry. Times are in
-/// milliseconds since 1970.
+/// Creates, checks and revokes the join tokens that let new nodes join a cluster. The tokens are
+/// stored in the `Registry`, the catalog's record of the cluster's members. The methods have no
+/// side effects, and return a changed copy of it. Times are in milliseconds since 1970.
 final class TokenRules {
   private static final int MAX_TOKENS = 1024;
 

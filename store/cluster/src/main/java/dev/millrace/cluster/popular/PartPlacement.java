@@ -15,8 +15,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/// Assigns the parts of a file to the storage nodes round-robin, so that a reader's read-ahead
-/// window reaches all of them at once. A node that already holds the chunk doesn't cache the part.
+/// Decides which storage node caches each part of a frequently downloaded file. A part is a range
+/// of frames within one chunk. Parts are assigned round-robin, so that a reader's read-ahead window
+/// reaches all nodes at once. A node that already holds the chunk doesn't cache the part.
 final class PartPlacement {
   /// The maximum number of parts of one file that are spread, which covers its first 4 GiB.
   static final int FILE_PARTS = 4096;
@@ -34,7 +35,7 @@ final class PartPlacement {
     for (Extent extent : extents) {
       Volume row = rows.get(extent.chunk().volume());
       if (row == null || row.striped() || nodes.isEmpty()) {
-        continue; // A stripe is already spread over many nodes.
+        continue; // Skip erasure-coded chunks, which are already spread over many nodes.
       }
       int frames = EncryptedChunk.frameCount(extent.lengthBytes());
       for (int frame = 0; frame < frames && turn < FILE_PARTS; frame += PartCalls.FRAMES) {

@@ -45,16 +45,18 @@ import java.util.stream.Gatherers;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Counts the downloads of shared files on the leader, and tells the storage nodes which parts to
-/// cache. Nothing is persisted, so a new leader counts from zero. Thread-safe, but only one thread
-/// may call [#step].
+/// Counts the downloads of shared files on the leader, and spreads popular files over the storage
+/// nodes, so that many nodes can serve them. It regularly sends each node an order, which is the
+/// list of file parts that the node should cache. Nothing is persisted, so a new leader counts from
+/// zero. Thread-safe, but only one thread may call [#step].
 public final class PopularFiles {
   private static final Logger LOG = LoggerFactory.getLogger(PopularFiles.class);
 
   /// A file is forgotten when no download of it has begun for this long.
   public static final Duration IDLE_TIMEOUT = Duration.ofHours(1);
 
-  /// How often versions are looked up again, and orders are renewed.
+  /// How often the popular versions are looked up again, and each node is sent its list of parts
+  /// again.
   public static final Duration RENEWAL = Duration.ofSeconds(5);
 
   private static final Duration ORDER_TIMEOUT = Duration.ofSeconds(2);

@@ -38,7 +38,7 @@ public record ClusterResources(ClusterView view, Peers peers) {
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
   private static final int MAX_CONCURRENT_CALLS = 64;
 
-  /// Lets gateways ask this node.
+  /// Lets gateways request this node's resource use.
   public static Registration serve(Procedures procedures, ResourceSampler sampler) {
     return procedures.serve(REPORT, (_, seconds) -> sampler.report(seconds));
   }

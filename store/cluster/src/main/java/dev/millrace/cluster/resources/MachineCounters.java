@@ -12,9 +12,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// One reading of the kernel's counters. The fields are described in `proc(5)`.
+/// One reading of the Linux kernel's counters for CPU, memory, disk and network use. The fields are
+/// described in `proc(5)`.
 ///
-/// @param disks only whole physical disks, because partitions, RAID and LVM repeat their traffic
+/// @param disks the bytes read and written by whole physical disks only, because partitions, RAID
+///   and LVM count the same traffic again
 record MachineCounters(
     long busyTicks,
     long idleTicks,
@@ -61,8 +63,8 @@ record MachineCounters(
     Map<String, DiskBytes> disks = new HashMap<>();
     for (List<String> row : ProcTable.read(root.resolve("proc/diskstats"), 0, Integer.MAX_VALUE)) {
       String name = row.get(2);
-      // Only a whole disk has `device`. Each path of a multipath NVMe disk has it too, but no
-      // `dev`.
+      // In sysfs, only a whole disk has a `device` entry. Each path of a multipath NVMe disk has
+      // one too, but is excluded because it has no `dev` entry.
       Path folder = root.resolve("sys/block").resolve(name);
       if (Files.exists(folder.resolve("device")) && Files.exists(folder.resolve("dev"))) {
         disks.put(

@@ -18,13 +18,14 @@ import java.util.Optional;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// Keeps the last hour of this machine's resource use in memory. The history is sampled rarely, to
-/// be cheap at rest, and a request for the current values takes a fresh reading. Thread-safe. See
-/// decision 231.
+/// Keeps the last hour of this machine's resource use in memory. The history is sampled
+/// infrequently, so that it costs little on an idle node, and a request for the current values
+/// takes a fresh reading. Thread-safe. See decision 231.
 public final class ResourceSampler {
   private static final Duration HISTORY = Duration.ofHours(1);
 
-  /// Averages over less time are mostly noise. This also bounds the length of the history.
+  /// The minimum time between readings, because averages over less time are mostly noise. This also
+  /// bounds the length of the history.
   private static final Duration MIN_INTERVAL = Duration.ofSeconds(1);
 
   private record Reading(long nanos, MachineCounters counters) {}

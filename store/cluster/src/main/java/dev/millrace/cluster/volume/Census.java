@@ -18,7 +18,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Finds missing and orphaned chunks by comparing what the nodes hold with what the catalog
-/// references. A volume is due for a count when it may have changed, or after a day. Thread-safe.
+/// references. This comparison is called a census, or count, of a volume. A volume is due for one
+/// when it may have changed, or after a day. Thread-safe.
 ///
 /// For example, the catalog references chunks 1, 2 and 3 of a volume. Node A holds 1, 2, 3 and 4,
 /// and node B holds 1 and 3. The count records that B lacks chunk 2, for [RepairPlanner] to act on,
@@ -120,8 +121,8 @@ final class Census {
             && copy.holding().filter(then -> then.damaged() == now.damaged()).isPresent());
   }
 
-  /// Runs a routine count unless the throttle forbids it. A failed count starts no pause, because
-  /// its volume stays the oldest and would take every turn.
+  /// Runs a routine count unless the throttle forbids it. A failed count starts no pause. Its
+  /// volume would still be first in line after the pause, so no other volume would ever be counted.
   private void countUnlessBackingOff(VolumeStatus status) {
     long startNanos = clock.nanoTime();
     if (startNanos - restEndNanos >= 0 && !Thread.currentThread().isInterrupted()) {

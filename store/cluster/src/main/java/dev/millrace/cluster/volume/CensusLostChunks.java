@@ -7,8 +7,10 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/// Determines which of a cluster's chunks are lost, based on the last census of each volume.
-/// Thread-safe.
+/// Determines which of a cluster's chunks are lost, based on the last `Census` of each volume,
+/// which compared the chunks on its nodes with the catalog. Thread-safe.
+///
+/// @param endangered the volumes that may have lost chunks
 record CensusLostChunks(
     VolumeTable volumeTable, StorageControl storage, VolumeView<Boolean> endangered)
     implements LostChunks {

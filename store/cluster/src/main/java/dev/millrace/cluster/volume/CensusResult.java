@@ -7,15 +7,18 @@ import dev.millrace.wire.volume.Inventory;
 import java.util.Map;
 import java.util.Optional;
 
-/// The result of a volume's census. It stays valid while chunks are added, because every write must
-/// reach all members.
+/// The result of a volume's census, which compares the chunks that its nodes hold with those that
+/// the catalog references. It stays valid while chunks are added, because every write must reach
+/// all members.
 ///
 /// @param epoch the volume's epoch when it was counted
-/// @param fingerprint the [RedundancyDemand#fingerprint] from before the count
+/// @param fingerprint the [RedundancyDemand#fingerprint] from before the count, used to notice that
+///   the volume's versions have changed
 /// @param named the number of chunks that versions and jobs reference
 /// @param unreadableCount the number of referenced chunks for which the responding nodes have no
 ///   good copy, or too few shards
-/// @param settled whether the volume is fenced, and has no chunk that a writer may still commit
+/// @param settled whether the volume's nodes accept no more writes to it, and it has no chunk that
+///   a writer may still commit
 record CensusResult(
     long epoch,
     long fingerprint,
@@ -26,7 +29,8 @@ record CensusResult(
     Map<NodeId, Copy> copies) {
   /// Which of the referenced chunks one node holds.
   ///
-  /// @param revision the revision of the node's inventory before the census
+  /// @param revision the revision of the node's inventory (its report of the volumes that it holds)
+  ///   before the census
   /// @param holding the volume's entry in that inventory
   /// @param lacking the number of chunks that are missing or damaged
   /// @param missing those chunks. It is empty if the node lacks all of them, so that an empty disk

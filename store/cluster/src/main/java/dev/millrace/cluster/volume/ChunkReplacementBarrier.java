@@ -9,8 +9,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.Supplier;
 
-/// Makes chunk replacements wait for all masters, rather than only for a quorum. A master that
-/// missed a replacement still references the old chunks, and could later be recovered as the only
+/// Keeps a file's old chunks until all masters, rather than only a quorum, know that they have been
+/// replaced. Chunks are replaced when a file is converted to another storage policy. A master that
+/// missed the replacement still references the old chunks, and could later be recovered as the only
 /// voter. Thread-safe.
 public final class ChunkReplacementBarrier {
   private static final long LONGEST_PAUSE_MILLIS = 1_000;

@@ -39,7 +39,7 @@ record ChunkSurvey(ChunkSet named, Map<NodeId, ChunkSet> held) {
     return held.getOrDefault(node, ChunkSet.EMPTY);
   }
 
-  /// The chunks that any of these nodes has.
+  /// Returns the chunks that any of these nodes has.
   ChunkSet atAny(Collection<NodeId> nodes) {
     return nodes.stream().map(this::at).reduce(ChunkSet.EMPTY, ChunkSet::plus);
   }
@@ -48,18 +48,21 @@ record ChunkSurvey(ChunkSet named, Map<NodeId, ChunkSet> held) {
     return atAny(held.keySet());
   }
 
-  /// Returns the chunks that every member should have: all chunks on any member, committed or not,
-  /// and any referenced chunks that only non-members (strays) have.
+  /// Returns the chunks that every member of the volume should have: all chunks on any member,
+  /// committed or not, and any referenced chunks that only nodes outside the volume still have.
   ChunkSet wanted(Volume row) {
     return atAny(row.members()).plus(named.within(anywhere()));
   }
 
+  /// Summarises this survey as the volume's [CensusResult].
+  ///
   /// @param hosts the nodes' states from before the survey
   CensusResult count(Volume row, List<StorageHost> hosts, long fingerprint, long nowNanos) {
     Map<NodeId, CensusResult.Copy> copies = new HashMap<>();
     hosts.forEach(
         host -> copies.put(host.id(), CensusResult.Copy.at(host, row, named, at(host.id()))));
-    // A write was acknowledged only if all members have it.
+    // A write is acknowledged only once all members have it, so only these chunks can still be
+    // committed.
     ChunkSet acknowledged =
         row.members().stream()
             .filter(held::containsKey)

@@ -27,9 +27,10 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Frees a cluster's unreferenced chunks: garbage after a minute, unless it is still being read,
-/// and orphans after a day. A lost member keeps its copies, and the census finds them as orphans
-/// when it returns.
+/// Frees a cluster's unreferenced chunks. Garbage, which has lost its last reference, is freed
+/// after a minute unless it is still being read. Orphans, which nodes hold although the catalog
+/// doesn't know them, are freed after a day. A lost member keeps its copies, and when it returns
+/// they are found as orphans by the `Census`, which compares each node's chunks with the catalog.
 ///
 /// Not thread-safe, except for [#keep].
 final class ClusterGarbageCollector {
@@ -37,12 +38,12 @@ final class ClusterGarbageCollector {
   /// destroyed still succeeds.
   static final Duration GRACE = Duty.garbageGrace();
 
-  /// How long a chunk must have been unreferenced before it is deleted. A writer that takes longer
-  /// has its commit refused.
+  /// How long an orphan must have been unreferenced before it is deleted. A writer that takes
+  /// longer has its commit refused.
   static final Duration ORPHAN_AGE = Duration.ofDays(1);
 
-  /// The maximum number of chunks whose grace period is tracked. For further chunks, it starts once
-  /// there is capacity.
+  /// The maximum number of garbage chunks whose grace period is tracked. The grace period of any
+  /// further chunk starts once there is room to track it.
   private static final int MAX_NOTED = 100_000;
 
   private static final Logger LOG = LoggerFactory.getLogger(ClusterGarbageCollector.class);

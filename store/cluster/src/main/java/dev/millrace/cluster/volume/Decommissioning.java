@@ -14,8 +14,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Lets nodes leave the cluster without losing data. It checks whether a drain or a removal is
-/// safe, and marks drains as finished. Thread-safe.
+/// Lets nodes leave the cluster without losing data. It checks whether a removal or a drain (moving
+/// a node's data to other nodes) is safe, and marks drains as finished. Thread-safe.
 final class Decommissioning {
   private final MemberRegistry memberRegistry;
   private final VolumeTable volumeTable;
@@ -138,8 +138,8 @@ final class Decommissioning {
     refuseLastCopy(host);
   }
 
-  /// Fails if the node may hold the last copy of a chunk. It takes a census before refusing,
-  /// because a new leader doesn't know about the other copies yet.
+  /// Fails if the node may hold the last copy of a chunk. Before refusing, it has the [Census]
+  /// check which chunks the other nodes hold, because a new leader doesn't know that yet.
   private void refuseLastCopy(StorageHost host) {
     if (mayHoldLastCopy(host)) {
       storage
@@ -203,7 +203,8 @@ final class Decommissioning {
     }
   }
 
-  /// Whether a node still has stray copies that are being deleted or may be needed.
+  /// Whether a node still has copies of volumes that it is no longer a member of, and those copies
+  /// are being deleted or may be needed.
   private boolean keepsCopies(StorageHost host) {
     return volumeTable.all().stream()
         .anyMatch(status ->
@@ -211,8 +212,8 @@ final class Decommissioning {
                 && (volumeTable.isClaimed(status.id()) || !sufficient(status)));
   }
 
-  /// Whether a node still has stray parts of an erasure-coded volume that are being deleted or may
-  /// be needed.
+  /// Whether a node still has leftover parts of an erasure-coded volume that are being deleted or
+  /// may be needed.
   private boolean keepsShards(StorageHost host) {
     StorageHosts hosts = storage.hosts();
     return volumeTable.all().stream()
@@ -226,7 +227,8 @@ final class Decommissioning {
         .anyMatch(part -> part.node().equals(host.id()));
   }
 
-  /// Whether some member has every chunk that still exists, so that no stray copy is needed.
+  /// Whether some member of the volume has every chunk that still exists, so that no copy on a
+  /// former member is needed.
   private boolean sufficient(VolumeStatus status) {
     return storage.hosts().members(status.row()).stream()
         .anyMatch(member ->

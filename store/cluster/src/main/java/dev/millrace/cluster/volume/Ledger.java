@@ -102,7 +102,8 @@ final class Ledger {
       List<NodeId> lost,
       Map<BucketName, StoragePolicy> policies,
       Map<VolumeId, VolumeDeficit> flawed) {
-    /// Returns the parts of the basis in which a change triggers a count immediately.
+    /// Returns the parts of the basis in which a change triggers a count immediately, even in a
+    /// large store.
     List<Object> outline() {
       return List.of(
           domains,
@@ -135,6 +136,7 @@ final class Ledger {
     static final Gap NONE = new Gap(0, ChunkSet.EMPTY);
   }
 
+  /// The result of the latest count, and what it was based on.
   private record LastCount(
       Basis basis,
       long index,
@@ -210,7 +212,8 @@ final class Ledger {
   }
 
   private boolean isStale(LastCount known, Basis basis) {
-    // A copy's state may have been unknown only briefly, in the middle of the count.
+    // Also recount if the last count met copies in an unknown state and all states are known now. A
+    // state may have been unknown only briefly, in the middle of that count.
     return known.index() != scope.changes()
         || (known.figures().unknown() && basis.known())
         || !known.basis().equals(basis);

@@ -27,8 +27,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
 
-/// The redundancy ledger of a standalone node. It runs the same [Census] and [Ledger] as a cluster,
-/// with a single node and no repairs, and has no thread of its own. Thread-safe. See decision 83.
+/// The redundancy ledger of a standalone node, which counts the versions that are at risk or lost.
+/// As in a cluster, the [Census] finds the missing chunks and the [Ledger] finds the affected
+/// versions, but there is a single node and nothing is repaired. It has no thread of its own.
+/// Thread-safe. See decision 83.
 public final class MachineLedger {
   private static final Problem ONE_COPY =
       new Problem(
@@ -36,7 +38,7 @@ public final class MachineLedger {
           "keep another copy elsewhere, or start a cluster with 'millrace up --cluster'",
           true);
 
-  /// How long a report that needn't be current waits for a count in progress.
+  /// How long a report waits for a count in progress, if the caller accepts outdated figures.
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
   /// The maximum number of attempts at a count, which is repeated if a volume changes during it.

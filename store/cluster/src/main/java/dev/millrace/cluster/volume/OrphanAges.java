@@ -19,13 +19,15 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 
-/// Tracks how long chunks have been unreferenced. An age is the sum of the times that successive
-/// leaders measured on their monotonic clocks, so it is never too high, whatever happens to the
-/// wall clocks.
+/// Tracks how long *orphans* have existed, so that they can be deleted once they are old enough. An
+/// orphan is a stored chunk that nothing in the catalog references. Orphans are found by a
+/// *census*, which compares a volume's chunks on the storage nodes with the catalog.
 ///
-/// While there are such chunks, the leader saves their ages in the catalog once an hour. The next
-/// leader continues from those ages, unless it is in a different lineage, because a restored
-/// catalog may have lost the commits that referenced the chunks.
+/// An age is the sum of the times that successive leaders measured on their monotonic clocks, so it
+/// is never too high, whatever happens to the wall clocks. While there are orphans, the leader
+/// saves their ages in the catalog once an hour, as an [OrphanNote]. The next leader continues from
+/// those ages, unless the catalog has been restored in between (a new lineage), because that may
+/// have lost the commits that referenced the chunks.
 ///
 /// [#recordUnreferenced] is thread-safe, but only one thread may call [#step].
 final class OrphanAges {
@@ -47,6 +49,8 @@ final class OrphanAges {
   private record UnreferencedChunks(ChunkSet chunks, long sinceNanos) {}
 
   /// A volume's orphans, as saved by an earlier leader.
+  ///
+  /// @param marks hashes that identify the chunks (see `ChunkSet.marks`)
   private record Inherited(Set<Long> marks, long sinceNanos) {}
 
   private final LeadershipTerm term;

@@ -23,8 +23,10 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Function;
 
-/// One count for the redundancy ledger. It is given every version, and grades each by its verified
-/// copies. Not thread-safe.
+/// Counts how many file versions are fully replicated, below their target number of copies, at risk
+/// or lost. These counts are called the redundancy *ledger*. Pass every version to `add`, which
+/// grades it by the verified copies of its chunks, and then call `result`. `demand` then tells the
+/// repair planner what redundancy each volume (group of chunks) needs. Not thread-safe.
 final class RedundancyCount {
   /// The maximum number of lost versions that are listed by name.
   private static final int NAMED_LOSSES = 10;
@@ -73,7 +75,7 @@ final class RedundancyCount {
   private long unconverted;
   private boolean unknown;
 
-  /// @param masterDomains the number of failure domains that have a voter that isn't lost
+  /// @param masterDomains the number of failure domains that have a voting master that isn't lost
   RedundancyCount(
       StorageHosts hosts, int masterDomains, Function<VolumeId, Optional<VolumeStatus>> lookUp) {
     this.hosts = hosts;
@@ -93,8 +95,8 @@ final class RedundancyCount {
     private long fingerprint;
     private boolean lost;
 
-    /// The policies of the user buckets that have chunks in this volume. The next field has those
-    /// of the system buckets.
+    /// The storage policies of the user buckets that have chunks in this volume. The next field
+    /// holds the policies of the system buckets.
     private final Set<StoragePolicy> asked = new HashSet<>();
 
     private final Set<StoragePolicy> own = new HashSet<>();
@@ -147,8 +149,8 @@ final class RedundancyCount {
     }
   }
 
-  /// Counts a version. Backup copies of the catalog are considered for repair, but excluded from
-  /// the figures.
+  /// Counts a version. Backup copies of the catalog affect what repairs are needed, but are left
+  /// out of the reported counts.
   void add(StoredVersion version, StoragePolicy policy) {
     boolean shown = !version.bucket().equals(BucketName.CATALOG);
     boolean own = UploadPart.policyBucket(version).system();
@@ -266,9 +268,11 @@ final class RedundancyCount {
         policies(tally), tally.asked, tally.fingerprint, settled, tally.lost);
   }
 
-  /// Chooses between replication and erasure coding for a volume whose versions need both. If a
-  /// user bucket needs the volume's current form, the volume keeps it, and the other versions are
-  /// rewritten elsewhere. Until then, a replicated volume must have enough copies for those
+  /// Chooses the policies that a volume must satisfy, when some of its versions need replication
+  /// and others erasure coding (stripes).
+  ///
+  /// If a user bucket needs the volume's current form, the volume keeps it, and the other versions
+  /// are rewritten elsewhere. Until then, a replicated volume must have enough copies for those
   /// versions too. System buckets accept stripes that survive as many failures as their own policy.
   private Set<StoragePolicy> policies(VolumeTally tally) {
     StoragePolicy layout = tally.layout;

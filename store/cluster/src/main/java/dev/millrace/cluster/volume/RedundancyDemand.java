@@ -4,15 +4,17 @@ import dev.millrace.model.StoragePolicy;
 import java.util.OptionalLong;
 import java.util.Set;
 
-/// The redundancy that a volume's versions require, as of the ledger's last count.
+/// The redundancy that a volume (a group of chunks stored on the same nodes) needs, given the file
+/// versions that had chunks in it when the leader last scanned all versions.
 ///
-/// @param policies the policies that the volume must satisfy. Replication takes precedence over
-///   erasure coding
+/// @param policies the storage policies that the volume must satisfy. Replication takes precedence
+///   over erasure coding
 /// @param userBucketPolicies the unmodified policies of the user buckets that have chunks in the
 ///   volume
 /// @param fingerprint a hash that changes when versions are added or removed
-/// @param settledEpoch the epoch in which the volume was [CensusResult#settled] before the versions
-///   were read, which proves that no version was missed
+/// @param settledEpoch present if, before the scan, the volume was known to have no chunk that a
+///   writer could still commit ([CensusResult#settled]), which proves that no version was missed.
+///   The value is the volume's epoch at that time
 /// @param lost whether a user's version is missing a chunk from this volume
 record RedundancyDemand(
     Set<StoragePolicy> policies,

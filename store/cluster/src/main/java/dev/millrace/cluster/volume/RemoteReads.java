@@ -19,11 +19,12 @@ import java.util.function.IntSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Asks a cluster's gateways and workers which chunks they are reading. A node that is lost or has
-/// never started is assumed to read nothing. If any other node doesn't respond, all chunks are
-/// assumed to be in use. Thread-safe.
+/// Asks a cluster's gateways and workers which chunks they are reading, so that garbage collection
+/// doesn't free those. A node that is lost or has never started is assumed to read nothing. If any
+/// other node doesn't respond, all chunks are assumed to be in use. Thread-safe.
 ///
-/// @param format supplies the feature format in force. Nodes can't be asked under an earlier format
+/// @param format supplies the cluster's storage format version. Under an old format the nodes can't
+///   be asked, and no chunk counts as being read
 record RemoteReads(MemberRegistry memberRegistry, Peers peers, IntSupplier format)
     implements ChunkReaders {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);

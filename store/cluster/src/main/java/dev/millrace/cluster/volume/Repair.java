@@ -23,17 +23,18 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Executes one [VolumeMove]. It is safe to stop after any step, because the next plan starts from
-/// the volume's actual state.
+/// Executes one [VolumeMove], which copies a volume (a group of chunks) to the nodes that should
+/// store it, its *members*, and deletes surplus copies. It is safe to stop after any step, because
+/// the next plan starts from the volume's actual state.
 ///
-/// 1. The volume is closed in a new epoch, through the Raft log.
+/// 1. The volume is closed to writes and gets a new epoch, through the Raft log.
 /// 2. All its copies are fenced, so that no write from an older epoch can be acknowledged.
 /// 3. The members pull the chunks that they lack, including uncommitted ones.
-/// 4. A census verifies that they have those chunks.
-/// 5. The member list is replaced, through the Raft log. This fails if the volume's row has changed
-///    since step 1.
-/// 6. Only then are other copies deleted. Any chunk that exists only there is first condemned, so
-///    that it can't be committed.
+/// 4. The members list their chunks (a *census*), which verifies that they have them.
+/// 5. The member list is replaced, through the Raft log. This fails if the volume's catalog row has
+///    changed since step 1.
+/// 6. Only then are other copies deleted. Any chunk that exists only there is first marked as
+///    *condemned* in the catalog, so that no file can be committed with it.
 ///
 /// Only one thread may call [#run]; the other methods are thread-safe.
 final class Repair {
@@ -127,8 +128,8 @@ final class Repair {
   }
 
   static void fence(StorageControl storage, VolumePart part, long epoch) {
-    // Tolerate a full or read-only disk. It accepts no chunks for now, and may be the source of the
-    // repair.
+    // Tolerate a full or read-only disk that can't record the fence. It can't accept chunks for now
+    // either, and the repair may need it as a source.
     Failures.tolerating(
         Set.of(ErrorCode.READ_ONLY, ErrorCode.DISK_FULL),
         () -> storage.at(part.node()).seal(part.stored(), epoch));

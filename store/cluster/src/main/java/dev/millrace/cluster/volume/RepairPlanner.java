@@ -16,7 +16,9 @@ import java.util.SplittableRandom;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/// Plans repairs, drains and rebalancing from a snapshot of the cluster. It keeps no state between
+/// Plans which volumes (groups of chunks) to copy between storage nodes, for repairs, drains and
+/// rebalancing. The nodes that should store a volume are its *members*, and a [VolumeMove] changes
+/// or refills them. The planner works from a snapshot of the cluster and keeps no state between
 /// plans, so a new leader has nothing to resume. Not thread-safe. See decision 29.
 ///
 /// A volume's members are chosen in this order, one per failure domain:
@@ -29,7 +31,8 @@ import java.util.stream.Stream;
 /// A, B and C, and C is gone. If a fourth node D has space, the volume is copied to it, and the
 /// members become A, B and D. Otherwise C remains a member, and nothing is copied when it returns.
 ///
-/// [StripePlanner] plans the moves of striped volumes, and this class schedules both kinds.
+/// [StripePlanner] plans the moves of erasure-coded (striped) volumes, and this class schedules
+/// both kinds.
 final class RepairPlanner {
   /// The maximum number of concurrent moves that a node sends, and the maximum that it receives.
   static final int MOVES_PER_NODE = 2;
@@ -185,8 +188,9 @@ final class RepairPlanner {
         : Optional.empty();
   }
 
-  /// Whether a volume deliberately lacks a member because its writers can't reach all nodes. If the
-  /// member were added, they would immediately need another volume.
+  /// Whether a volume deliberately has too few members, because a network partition keeps its
+  /// writers from reaching all nodes. If a member were added, those writers would immediately need
+  /// another volume.
   private boolean servesPartition(VolumeStatus status, List<StorageHost> members) {
     return hosts.partitions().any()
         && status.row().state() == Volume.State.OPEN

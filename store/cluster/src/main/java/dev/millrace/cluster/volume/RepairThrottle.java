@@ -36,7 +36,7 @@ final class RepairThrottle {
     this.bytesPerSecond = bytesPerSecond;
   }
 
-  /// How much one order should copy.
+  /// Returns how many bytes a node should copy in one batch.
   long batchBytes() {
     return bytesPerSecond == 0
         ? LARGEST_BATCH_BYTES

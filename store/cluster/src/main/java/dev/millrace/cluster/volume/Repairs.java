@@ -24,8 +24,12 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Schedules and runs the state changes and moves that [VolumeLifecycle] and [RepairPlanner] decide
-/// on. Only one thread may call [#step]; the other methods are thread-safe.
+/// Runs the leader's background work on volumes (groups of chunks): the state changes that
+/// [VolumeLifecycle] decides on, such as closing a volume to writes, and the copying between nodes
+/// (*moves*) that [RepairPlanner] plans. To *fence* a node is to make it reject further writes to a
+/// volume. Each piece of work *claims* its volume, so that only one runs on it at a time.
+///
+/// Only one thread may call [#step]; the other methods are thread-safe.
 final class Repairs {
   private static final Logger LOG = LoggerFactory.getLogger(Repairs.class);
 
@@ -45,6 +49,8 @@ final class Repairs {
   private static final int MAX_RETRIED = 256;
 
   /// A move whose nodes are busy.
+  ///
+  /// @param safety orders the moves by urgency; the lowest value goes first
   private record Waiting(int safety, VolumeId volume, long bytes) {}
 
   private record Backlog(int volumes, long bytes) {}

@@ -12,9 +12,9 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/// Chooses members for the volumes of a cluster that is being restored from a backup, and opens the
-/// volumes for filling. A volume is claimed while it is filled, so that neither repairs nor other
-/// writers touch it. Thread-safe.
+/// Chooses the storage nodes (members) for each volume of a cluster that is being restored from a
+/// backup, and opens the volume so that its chunks can be written back. The volume is locked
+/// (claimed) while it is filled, so that neither repairs nor other writers touch it. Thread-safe.
 final class RestoredVolumes implements VolumeRestorer {
 
   private final VolumeTable volumeTable;

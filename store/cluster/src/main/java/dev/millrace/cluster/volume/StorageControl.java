@@ -28,8 +28,10 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The leader's interface to the storage nodes. It polls their inventories, sends them orders, and
-/// tracks how reliable each node is. Thread-safe.
+/// The leader's interface to the storage nodes. It polls their *inventories* (the lists of their
+/// disks and volumes), sends them requests, and tracks how reliable each node is. When something
+/// changes, it marks ("touches") the affected volumes in the [VolumeTable], so that they are
+/// examined again. Thread-safe.
 final class StorageControl {
   private static final Logger LOG = LoggerFactory.getLogger(StorageControl.class);
 

@@ -30,8 +30,8 @@ record StorageHost(Member member, Presence presence, Optional<Inventory> invento
     GONE
   }
 
-  /// Returns the part of the node's state that affects all volumes, which excludes its holdings and
-  /// its exact free space.
+  /// Returns a summary that is compared to detect changes that affect all volumes. It leaves out
+  /// the individual volumes that the node holds, and its exact free space.
   List<Object> outline() {
     return List.of(
         member,

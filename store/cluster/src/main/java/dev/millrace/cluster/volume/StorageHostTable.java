@@ -15,17 +15,17 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
-/// Decides each storage node's presence (how far it can be relied on) from its liveness and its
-/// responses to orders. A new leader starts with an empty table, so all times count from the start
-/// of its term. Not thread-safe.
+/// Decides each storage node's *presence* (how far it can be relied on) from its liveness and its
+/// responses to the leader's requests. A new leader starts with an empty table, so all times count
+/// from the start of its term. Not thread-safe.
 final class StorageHostTable {
   /// How long writers wait for a node before they continue without it.
   static final Duration WRITER_WAIT = Duration.ofSeconds(3);
 
-  /// A node that sends heartbeats but responds to no orders for this long is treated as lost.
+  /// A node that sends heartbeats but responds to no requests for this long is treated as lost.
   private static final Duration UNRESPONSIVE_AFTER = Duration.ofMinutes(1);
 
-  /// How long a node is avoided after it fails an order. The time doubles with each further
+  /// How long a node is avoided after a request to it fails. The time doubles with each further
   /// failure.
   private static final Duration FIRST_REST = Duration.ofMillis(500);
 
@@ -113,7 +113,7 @@ final class StorageHostTable {
     row.failures++;
   }
 
-  /// Records that an order to a node has timed out. The node becomes AWAY immediately, because
+  /// Records that a request to a node has timed out. The node becomes AWAY immediately, because
   /// writers have already waited for it, and each further attempt would cost them as long.
   void timedOut(long now, NodeId node) {
     Row row = row(now, node);

@@ -24,7 +24,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// An immutable snapshot of all storage nodes, with methods that work out what a storage policy
-/// requires of them.
+/// requires of them. Data is stored in *volumes*, which are groups of chunks. A volume's *members*
+/// are the nodes that should store it, and each holds one *part*: a full copy, or one shard of each
+/// erasure-coded stripe.
 final class StorageHosts {
   private final Map<NodeId, StorageHost> hosts = new LinkedHashMap<>();
   private final int domains;
@@ -120,7 +122,8 @@ final class StorageHosts {
         .toList();
   }
 
-  /// The highest value that any copy of a volume has.
+  /// Returns the highest `value`, such as the size, among the nodes' copies of a volume, or 0 if
+  /// there are none.
   long highest(VolumeId volume, ToLongFunction<Inventory.Holding> value) {
     return hosts.values().stream()
         .flatMap(host -> host.holding(volume).stream())
@@ -138,7 +141,8 @@ final class StorageHosts {
     return Stream.concat(copies, shards(volume).stream()).toList();
   }
 
-  /// The shards that the nodes hold of a volume, of any policy.
+  /// Returns the erasure-coded shards of a volume that any node holds, whichever policy they were
+  /// written under.
   List<VolumePart> shards(VolumeId volume) {
     Map<VolumeId, List<VolumePart>> known = shards;
     if (known == null) {

@@ -15,8 +15,9 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Turns the ledger's counts and the state of the storage nodes into `health` problems, each with
-/// advice for the operator.
+/// Turns the state of the storage nodes and the ledger's figures into `health` problems, each with
+/// advice for the operator. The ledger ([Ledger]) counts the versions that have too few copies, are
+/// at risk or are lost. While it is `counting`, its figures are provisional.
 final class StorageProblems {
   private static final int HEAP_REMINDER_PERCENT = 80;
 
@@ -150,6 +151,8 @@ final class StorageProblems {
             : "No version is lost. This problem clears once the unused chunks are freed, which takes about a minute after 'millrace rm --version', or up to three days after an interrupted write");
   }
 
+  /// Returns a problem for each of a node's absent disks.
+  ///
   /// @param whose the text to insert after a disk's path
   /// @param where the text to insert after the suggested command
   private static List<Problem> absentDisks(StorageHost host, String whose, String where) {
@@ -177,7 +180,7 @@ final class StorageProblems {
                 percent < 100));
   }
 
-  /// Reports overdue scrubs, which keep the ledger in the `counting` state.
+  /// Reports overdue scrubs (integrity checks), which keep the ledger's figures provisional.
   private static Optional<Problem> overdue(Ledger.Reading reading, StorageHosts hosts) {
     boolean any =
         hosts.where(_ -> reading.counting()).stream()

@@ -4,7 +4,9 @@ import dev.millrace.model.Volume;
 import dev.millrace.wire.volume.VolumePart;
 import java.util.List;
 
-/// A planned change to a volume that is erasure-coded, or is being converted to erasure coding.
+/// A planned change to a volume that is erasure-coded, or is being converted to erasure coding. A
+/// *part* is what one node stores of the volume: a full copy, or the shards for one position in the
+/// stripe.
 ///
 /// @param next the volume's policy and members after the move
 /// @param filled the parts of `next` that receive their missing chunks
@@ -12,8 +14,8 @@ import java.util.List;
 /// @param dropped the parts that are deleted at the end
 record StripeMove(
     Volume next, List<VolumePart> filled, List<VolumePart> sources, List<VolumePart> dropped) {
-  /// Returns the parts of `next` that together make a stray part redundant: those that store the
-  /// same data, or all parts if none does.
+  /// Returns the parts of `next` that must be complete before a surplus `part` can be deleted:
+  /// those that store the same data, or all parts if none does.
   static List<VolumePart> replacing(Volume next, VolumePart part) {
     List<VolumePart> members = VolumePart.of(next);
     List<VolumePart> alike =

@@ -22,8 +22,10 @@ import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Plans the next move for a volume that is erasure-coded, or is being converted to erasure coding.
-/// Not thread-safe.
+/// Plans the next repair or conversion (a *move*) for a volume that is erasure-coded, or is being
+/// converted to erasure coding. Each *member* node of such a volume stores the shards for one
+/// position in the stripe. A *part* is what one node stores of a volume, whether shards or a full
+/// copy. Not thread-safe.
 ///
 /// It chooses the first of these that is both needed and possible:
 /// 1. Repair. A position in the stripe gets a new member if it has none or its member must leave,
@@ -65,8 +67,9 @@ final class StripePlanner {
             .allMatch(host -> host.lost() || (host.ready() && status.copy(host).isPresent()));
   }
 
-  /// Whether a volume may be converted to another policy. Redundancy is lowered only once no
-  /// version that was promised more can still be committed to the volume.
+  /// Whether a volume may be converted to another policy. It must have no unreadable chunks, and no
+  /// lost member that may still return. Its redundancy may be lowered only when no upload in
+  /// progress, which was promised the higher redundancy, can still be committed to it.
   private boolean mayConvert(VolumeStatus status, StoragePolicy next) {
     StoragePolicy now = status.row().policy();
     boolean lower = hosts.target(next) - next.needed() < hosts.target(now) - now.needed();

@@ -17,10 +17,12 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
-/// Executes one [StripeMove], following the same steps as a [Repair]. A member copies the shards
-/// that another node still has, and reconstructs the rest. An instance is used once, by one thread.
+/// Executes one planned repair or conversion of an erasure-coded volume ([StripeMove]), following
+/// the same steps as a [Repair]. A *part* (`VolumePart`) is what one node stores of the volume: one
+/// shard of each chunk, or a full copy. A member copies the shards that another node still has, and
+/// reconstructs the rest. An instance is used once, by one thread.
 final class StripeRepair {
-  /// Limits the batch size, because a node decodes one chunk at a time and must complete an order
+  /// Limits the batch size, because a node decodes one chunk at a time and must complete each batch
   /// within a minute.
   private static final int MAX_BATCH_CHUNKS = 200;
 
@@ -50,7 +52,10 @@ final class StripeRepair {
     this.copiedBytes = copiedBytes;
   }
 
-  /// @param row the volume's row, already closed in a new epoch
+  /// Fills the new parts, checks them, switches the volume to its new members, and deletes the
+  /// parts that are no longer needed.
+  ///
+  /// @param row the volume's catalog record, already closed to writes in a new epoch
   /// @param knownUnreadable how many referenced chunks were already known to have too few shards
   void run(Volume row, int knownUnreadable) {
     move.sources().forEach(part -> Repair.fence(storage, part, row.epoch()));
@@ -122,8 +127,8 @@ final class StripeRepair {
     return left;
   }
 
-  /// Sends orders in batches, throttled to the repair rate, and returns the chunks that are still
-  /// missing.
+  /// Has a node fetch chunks in batches, throttled to the repair rate, and returns the chunks that
+  /// are still missing.
   ///
   /// @param read the parts that are expected to send data
   /// @param order processes one batch, and returns its chunks that are still missing
@@ -162,8 +167,8 @@ final class StripeRepair {
     return missing;
   }
 
-  /// Checks that a part can safely be deleted. Any chunk that only this part has is condemned, so
-  /// that it can't be committed.
+  /// Checks that a part can safely be deleted. Any uncommitted chunk that only this part has is
+  /// condemned, which means that the catalog will refuse to commit it.
   private void release(VolumePart part, Volume next, StripeSurvey before, StripeSurvey after) {
     ChunkSet replaced = after.atAll(StripeMove.replacing(move.next(), part));
     boolean damaged =
@@ -172,8 +177,8 @@ final class StripeRepair {
     require(
         !damaged || after.named().minus(replaced).isEmpty(),
         "node " + part.node().brief() + " has damaged shards that may be the last ones");
-    // Fence again: a disk that was too full to record the first fence may have accepted writes
-    // since the survey.
+    // Close the part to writes again. A disk that was too full to record this the first time may
+    // have accepted writes since its chunks were listed.
     storage.at(part.node()).seal(part.stored(), next.epoch());
     ChunkSet last = storage.at(part.node()).census(part.stored(), after.at(part)).minus(replaced);
     for (ChunkSet page : last.parts(Limits.PAGE_ENTRIES)) {

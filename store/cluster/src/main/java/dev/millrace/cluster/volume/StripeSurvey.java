@@ -14,13 +14,14 @@ import java.util.List;
 import java.util.Map;
 
 /// A snapshot of an erasure-coded volume's chunks, according to the catalog and to each queried
-/// part.
+/// part. A part (`VolumePart`) is what one node stores of the volume: one shard of each chunk, or a
+/// full copy.
 ///
 /// @param named the chunks that versions and jobs reference
 /// @param held the intact chunks in each part
 record StripeSurvey(ChunkSet named, Map<VolumePart, ChunkSet> held) {
-  /// Queries the catalog and the parts in the same order as [ChunkSurvey#take], for the same
-  /// reasons.
+  /// Queries the catalog first and then the parts, so that a chunk committed in between can't
+  /// appear to be missing. A second catalog query excludes chunks that were freed in between.
   static StripeSurvey take(
       VolumeId volume, List<VolumePart> parts, Catalog catalog, StorageControl storage) {
     ChunkSet named = ChunkSurvey.named(volume, catalog);

@@ -28,7 +28,9 @@ import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Leases volumes to a cluster's writers, opening volumes as they are needed. Thread-safe.
+/// Leases volumes to a cluster's writers, opening volumes as they are needed. A volume is a group
+/// of chunks stored on the same nodes (its members), and it is open while it accepts new chunks.
+/// Thread-safe.
 ///
 /// A volume gets fewer members than its policy requires only while too few failure domains accept
 /// writes. If a needed node is only briefly unresponsive, the writer is told to retry (UNAVAILABLE)
@@ -199,7 +201,7 @@ final class VolumeAllocator implements VolumeLeases {
 
   /// Handles a failed write. An error returned by the member closes the volume at once. A lack of
   /// response may be the writer's fault, so it closes the volume only on a second report, or if the
-  /// member is already in doubt.
+  /// leader has also found the member unresponsive.
   @Override
   public void report(VolumeLease lease, NodeId member, ErrorCode reason) {
     Offer offer = offers.get(lease.volume().id());

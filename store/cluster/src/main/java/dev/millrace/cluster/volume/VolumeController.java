@@ -51,12 +51,14 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
-/// Manages a cluster's volumes on the leader, for one term. Thread-safe.
+/// Manages a cluster's volumes (groups of chunks stored on the same nodes) on the leader, for one
+/// Raft term. Thread-safe.
 ///
-/// Information flows in one direction. [StorageControl] polls the nodes, [Census] counts their
-/// copies, and [Ledger] counts the versions. Based on these facts, [VolumeAllocator] opens volumes,
-/// [Repairs] closes and copies them, and [ClusterGarbageCollector] frees chunks. Only the volumes'
-/// rows and the [OrphanAges] are stored in the Raft log; a new leader rediscovers everything else.
+/// Information flows in one direction. [StorageControl] polls the nodes, [Census] finds the chunks
+/// that each node lacks, and [Ledger] counts the affected versions. Based on these facts,
+/// [VolumeAllocator] opens volumes, [Repairs] closes and copies them, and [ClusterGarbageCollector]
+/// frees chunks. Only the volumes' catalog records and the [OrphanAges] are stored in the Raft log;
+/// a new leader rediscovers everything else.
 public final class VolumeController implements VolumeLeases, RedundancyControl, Registration {
 
   private static final int RECOUNTS = 10;
@@ -168,7 +170,8 @@ public final class VolumeController implements VolumeLeases, RedundancyControl, 
             term, memberRegistry, voters, nodes, settings, new SecureRandom(), duties.clock());
     ExecutorService threads =
         Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("millrace-orders").factory());
-    // Don't wait for orders in progress: the term and the epochs fence them off.
+    // Don't wait for requests to nodes that are in progress. They carry the term and the volume's
+    // epoch, so nodes reject them once they are outdated.
     controller.running.add(threads::shutdownNow);
     controller.storage.step(threads);
     controller
@@ -182,6 +185,8 @@ public final class VolumeController implements VolumeLeases, RedundancyControl, 
     ledger.checkKeys(keys::has);
   }
 
+  /// Returns the controller's background tasks.
+  ///
   /// @param threads runs the work that has to wait for a node
   List<Loop> loops(Executor threads) {
     return List.of(
@@ -304,9 +309,9 @@ public final class VolumeController implements VolumeLeases, RedundancyControl, 
     return ledger.await();
   }
 
-  /// Returns the volumes that can't be converted because some of their versions need the current
-  /// form, each with the policies that it therefore doesn't meet. The chunks of buckets with those
-  /// policies must be rewritten elsewhere.
+  /// Returns the volumes that can't be converted between replication and erasure coding, because
+  /// some of their versions need the current form. Each is mapped to the policies that it therefore
+  /// doesn't meet. The chunks of buckets with those policies must be rewritten into other volumes.
   public Map<VolumeId, Set<StoragePolicy>> displaced() {
     return displaced.get();
   }
@@ -323,7 +328,8 @@ public final class VolumeController implements VolumeLeases, RedundancyControl, 
     return new RestoredVolumes(volumeTable, storage);
   }
 
-  /// The number of volume visits so far. Tests use it to measure work.
+  /// Returns how many times the background tasks have examined a volume. Tests use it to measure
+  /// work.
   long visits() {
     return volumeTable.visits();
   }

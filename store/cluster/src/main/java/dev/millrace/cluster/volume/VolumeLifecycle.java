@@ -4,19 +4,21 @@ import dev.millrace.base.ByteUnits;
 import dev.millrace.model.Volume;
 import java.util.List;
 
-/// Decides which state a volume should be in.
+/// Decides which state a volume (a group of chunks stored on the same nodes, its members) should be
+/// in. Only an `OPEN` volume accepts new chunks. A `CLOSED` one can be reopened, and a `SEALED` one
+/// can't.
 ///
 /// ```
 /// OPEN   → CLOSED  a member is away, full, failing, draining or lacks chunks, or the policy changes
 /// OPEN   → SEALED  a writer found the volume full
 /// CLOSED → OPEN    a writer needs the volume, and its members are healthy
 /// any    → LOST    every member is lost, or has none of the referenced chunks;
-///                  for a striped volume, fewer than k members are left
+///                  for an erasure-coded volume, fewer members are left than it has data shards
 /// LOST   → CLOSED  a member has returned, or the missing chunks are no longer referenced
 /// ```
 final class VolumeLifecycle {
-  /// A volume smaller than this can be reopened without a member that is away. Otherwise, each
-  /// absence would leave another small volume behind.
+  /// A volume smaller than this can be reopened without a member that is temporarily unavailable.
+  /// Otherwise, each absence of a node would leave another small volume behind.
   private static final long SMALL_BYTES = 64 * ByteUnits.MIB;
 
   private VolumeLifecycle() {}
@@ -41,8 +43,8 @@ final class VolumeLifecycle {
 
   private static boolean inOrder(
       VolumeStatus status, List<StorageHost> members, StorageHosts hosts) {
-    // A replicated volume that is waiting to be erasure-coded takes no new chunks, which could
-    // prevent the conversion.
+    // A replicated volume that is waiting to be erasure-coded must take no new chunks, because they
+    // could prevent the conversion.
     return status.demanded(hosts).equals(status.row().policy())
         && status.conversion(hosts).isEmpty()
         && (status.row().striped() || !status.demand().hasStripes())
@@ -73,7 +75,7 @@ final class VolumeLifecycle {
   }
 
   /// Returns the members that would still accept writes although the volume isn't open, because
-  /// they were away or an order was lost.
+  /// they were unavailable when it was closed, or the request was lost.
   static List<StorageHost> unfenced(Volume row, StorageHosts hosts) {
     return row.state() == Volume.State.OPEN
         ? List.of()

@@ -5,16 +5,17 @@ import dev.millrace.model.VolumeId;
 import java.util.List;
 import java.util.Optional;
 
-/// A planned change to a volume's replicas or shards.
+/// A planned repair or relocation of a volume: which nodes will hold its replicas or shards, and
+/// what must be copied for that.
 ///
 /// @param status the state of the volume that the plan is based on
-/// @param members the members after the move
+/// @param members the nodes that hold the volume after the move
 /// @param receivers the members that receive chunks
 /// @param sources the nodes that have a copy, best first
 /// @param dropped the nodes whose copies are deleted at the end
 /// @param bytes the estimated amount of data to copy
-/// @param stripes present if shards are involved. It then defines the move, and the lists above
-///   only identify the nodes that are kept busy
+/// @param stripes present if erasure-coded shards are involved. It then defines the move, and the
+///   lists above only identify the nodes that are kept busy
 record VolumeMove(
     VolumeStatus status,
     StoragePolicy policy,

@@ -12,14 +12,16 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.random.RandomGenerator;
 
-/// The requirements that a volume must meet for a writer, given the current state of the nodes.
+/// The requirements that a volume must meet to be leased to a writer, given the current state of
+/// the storage nodes. `VolumeAllocator` uses them to choose an open volume, or the nodes for a new
+/// one.
 ///
 /// @param copies the number of copies: as many as are possible, up to the policy's target
-/// @param nodes the nodes that may be members
+/// @param nodes the nodes that may hold the volume
 record VolumeRequirement(
     StoragePolicy policy, int copies, List<StorageHost> nodes, StorageHosts hosts) {
-  /// Works out the requirements. Nodes that are in `avoid` or in doubt are used only if a copy
-  /// would be missing without them.
+  /// Works out the requirements. Nodes that are in `avoid`, or that have recently stopped
+  /// responding, are used only if a copy would be missing without them.
   ///
   /// @throws MillraceException DISK_FULL or UNAVAILABLE if not even the policy's minimum is
   ///   possible
@@ -77,10 +79,10 @@ record VolumeRequirement(
             .toList();
   }
 
-  /// Chooses the members of a new volume.
+  /// Chooses the nodes for a new volume.
   ///
   /// @param first the nodes to prefer
-  /// @throws MillraceException UNAVAILABLE while a required node is in doubt
+  /// @throws MillraceException UNAVAILABLE while a required node is not responding
   List<StorageHost> place(List<StorageHost> first, RandomGenerator random) {
     List<StorageHost> members =
         hosts.spread(

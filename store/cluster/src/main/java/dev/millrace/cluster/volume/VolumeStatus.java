@@ -18,9 +18,12 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/// Everything that the leader knows about one volume.
+/// Everything that the leader knows about one volume, a group of chunks stored on the same nodes.
 ///
-/// @param count the last census result, or empty before the volume's first census in this term
+/// @param row the volume's catalog record
+/// @param count the result of the last census, which compares the chunks on the nodes with the
+///   catalog. It is empty before the volume's first census under this leader
+/// @param demand the storage policies that the versions in the volume require
 record VolumeStatus(Volume row, Optional<CensusResult> count, RedundancyDemand demand) {
   VolumeId id() {
     return row.id();
@@ -35,7 +38,8 @@ record VolumeStatus(Volume row, Optional<CensusResult> count, RedundancyDemand d
             copy -> host.inventory().filter(now -> now.revision() == copy.revision()).isPresent());
   }
 
-  /// Returns a node's [#copy], unless its scrub is overdue, or damage was found after the census.
+  /// Returns the census result for a node's [#copy], unless the node's integrity check (scrub) is
+  /// overdue, or damage was found after the census.
   Optional<CensusResult.Copy> verified(StorageHost host) {
     if (host.holding(row).filter(Inventory.Holding::overdue).isPresent()) {
       return Optional.empty();
@@ -107,8 +111,8 @@ record VolumeStatus(Volume row, Optional<CensusResult> count, RedundancyDemand d
     return count.filter(known -> known.named() == 0).isPresent();
   }
 
-  /// Returns the policy that the volume should have in its current form. If it needs a
-  /// [#conversion], that is its current policy.
+  /// Returns the policy that the volume should have without changing between replication and
+  /// erasure coding. If it needs such a [#conversion], this returns its current policy.
   StoragePolicy demanded(StorageHosts hosts) {
     return conversion(hosts).isPresent() ? row.policy() : wanted(hosts);
   }
@@ -132,8 +136,8 @@ record VolumeStatus(Volume row, Optional<CensusResult> count, RedundancyDemand d
             .collect(Collectors.toSet());
   }
 
-  /// Returns the versions' policy that has the most copies or, if all are erasure codes, the most
-  /// parity.
+  /// Returns the most demanding policy among the volume's versions: the one with the most copies
+  /// or, if all are erasure codes, the most parity.
   private StoragePolicy wanted(StorageHosts hosts) {
     return demand.policies().stream()
         .max(
@@ -156,7 +160,7 @@ record VolumeStatus(Volume row, Optional<CensusResult> count, RedundancyDemand d
   }
 
   /// Returns how far the volume falls short of a policy's copies, if at all. As with a write, a
-  /// member that is away doesn't count.
+  /// member that is temporarily unavailable doesn't count.
   Optional<Shortfall> shortfall(StoragePolicy wanted, StorageHosts hosts) {
     boolean shards = wanted instanceof StoragePolicy.Erasure;
     if (StoragePolicy.needsConversion(row.policy(), wanted)) {

@@ -26,7 +26,8 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The leader's in-memory table of volumes: their catalog rows, and the results of counting them.
+/// The leader's in-memory table of volumes (groups of chunks stored on the same nodes). For each it
+/// holds the catalog record, called its row, and the result of the last `Census` of its chunks.
 /// Changes to rows go through the Raft log. Thread-safe.
 final class VolumeTable {
   private static final Logger LOG = LoggerFactory.getLogger(VolumeTable.class);
@@ -47,9 +48,9 @@ final class VolumeTable {
     this.catalog = catalog;
   }
 
-  /// One watcher's set of changed volumes. A volume counts as changed when its facts change, a
-  /// claim on it ends, a node's holding of it changes, or any node's state changes. Initially, all
-  /// volumes count as changed.
+  /// One watcher's set of changed volumes. A volume counts as changed when its `VolumeStatus`
+  /// change, its reservation by `claim` ends, a node reports different contents for it, or any
+  /// node's state changes. Initially, all volumes count as changed.
   final class Changes {
     private final Set<VolumeId> ids = new ConcurrentSkipListSet<>();
     private final AtomicBoolean all = new AtomicBoolean(true);
@@ -220,8 +221,8 @@ final class VolumeTable {
     }
   }
 
-  /// Reserves a volume for one piece of work. This only avoids wasted effort; safety comes from the
-  /// epochs.
+  /// Reserves a volume for one operation, such as a repair. This only avoids wasted effort:
+  /// conflicting changes are prevented by the volume's epoch, which every change increases.
   ///
   /// @return false if the volume is already claimed
   boolean claim(VolumeId id) {

@@ -16,9 +16,9 @@ import dev.millrace.model.VersionId;
 import dev.millrace.wire.crypto.MasterKeys;
 import java.nio.ByteBuffer;
 
-/// Computes the entries (*marks*) of an [ErasedList]. Each mark is the first 128 bits of a SHA-256
-/// hash, so that the list reveals no names. Marks are persisted, so the hashed strings must never
-/// change.
+/// Computes the entries (*marks*) of the list of erased files, [ErasedList]. Each mark is the first
+/// 128 bits of a SHA-256 hash, so that the list reveals no names. The list stores each mark with
+/// the time of its erasure. Marks are persisted, so the hashed strings must never change.
 public final class ErasureHashes {
   private ErasureHashes() {}
 
@@ -40,20 +40,23 @@ public final class ErasureHashes {
     return hash("name " + scope);
   }
 
-  /// The mark for the copies that `run` uploaded of a local file, up to the mark's time.
+  /// The mark for the copies of a local file that `millrace run` uploaded as job inputs, up to the
+  /// mark's time.
   public static Id128 localInput(ContentTag content) {
     return hash("input " + content);
   }
 
-  /// A mark that is equal for a version and its copies by reference, also after a rotation of the
-  /// master key. Two uploads of the same bytes have different marks.
+  /// The mark for a version's stored data. It is the same for the copies that share the version's
+  /// chunks, even after the master key is rotated. Two uploads of the same bytes have different
+  /// marks.
   public static Id128 storage(StoredVersion version, MasterKeys keys) {
     Stored stored = version.stored();
     if (stored.producer().isEmpty() || ContentTag.of(version).opaque()) {
       return hash(
           "key " + Text.hex(keys.unwrap(stored.key()).reveal().toArray()) + " " + stored.etag());
     }
-    // All files of a job share one data key, and two of them can be equal by chance.
+    // The data key and ETag can't identify a job's output: all files of a job share one data key,
+    // and two of them can have equal content by chance.
     return stored
         .content()
         .firstChunk()

@@ -15,7 +15,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 
-/// Uses the recovery headers of chunks to verify which version they were written for. A worker can
+/// Verifies that the chunks that a worker reports were really written for its own job. Each chunk
+/// has an encrypted recovery header that identifies the version it was written for. A worker can
 /// encrypt headers only for its own jobs, so it can neither claim nor destroy the chunks of other
 /// files. Thread-safe; calls block.
 final class ChunkAudit {
@@ -27,8 +28,8 @@ final class ChunkAudit {
     this.codec = codec;
   }
 
-  /// Checks that a manifest lists only complete pieces, each once, in order and with the correct
-  /// chunk lengths.
+  /// Checks a manifest (list of chunks). For each version that it includes, it must list all of
+  /// that version's chunks exactly once, in order and with the correct lengths.
   ///
   /// @param what describes the manifest in error messages
   /// @param own tells whether a chunk with the given header may appear in the manifest

@@ -52,12 +52,13 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Serves workers the keys and catalog data that their jobs need. It runs on the leader for one
-/// term, and keeps no state that the next leader needs. Thread-safe.
+/// Gives workers the encryption keys and catalog data that their jobs need, since workers have
+/// neither the master key nor the catalog. It runs on the Raft leader for one term, and keeps no
+/// state that the next leader needs. Thread-safe.
 ///
-/// The primary balancer asks it to encrypt a task's keys for the worker that will run the task. The
-/// keys include a [WorkPermit], which the worker presents to request anything that the task order
-/// doesn't contain.
+/// The primary balancer (job scheduler) asks it to encrypt a task's keys for the worker that will
+/// run the task. The keys come with a [WorkPermit], which the worker later presents to request
+/// anything else that the job needs, such as more inputs or a place for its log.
 public final class JobKeyServer implements Registration {
   private static final Logger LOG = LoggerFactory.getLogger(JobKeyServer.class);
 
@@ -271,8 +272,9 @@ public final class JobKeyServer implements Registration {
     return Done.DONE;
   }
 
-  /// Deletes chunks that a worker wrote but won't commit. This is safe because the catalog condemns
-  /// only unreferenced chunks, and no command can reference them afterwards.
+  /// Deletes chunks that a worker wrote but won't commit. This is safe because the catalog first
+  /// marks them as condemned, which it does only for unreferenced chunks, and no command can
+  /// reference them afterwards.
   private Done discard(NodeId caller, KeyCalls.Permitted<List<ChunkId>> asked) {
     requireIssued(caller, asked.permit());
     List<ChunkId> own = audit.select(asked.request(), asked.permit()::covers);

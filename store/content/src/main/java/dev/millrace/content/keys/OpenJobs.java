@@ -28,13 +28,15 @@ final class OpenJobs {
     this.clock = clock;
   }
 
+  /// Returns a job that hasn't ended.
+  ///
   /// @throws MillraceException NO_SUCH_JOB if the job doesn't exist, or CANCELLED if it has ended
   Job require(JobId id) {
     return require(id, false);
   }
 
-  /// Also accepts a job that has just been stopped, because its runs store their logs when they
-  /// have handled SIGTERM.
+  /// Like `require`, but also accepts a job that has just been stopped, because its commands store
+  /// their logs only after they have handled SIGTERM.
   Job requireForLog(JobId id) {
     return require(id, true);
   }

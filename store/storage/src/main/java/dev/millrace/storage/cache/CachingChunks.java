@@ -11,9 +11,9 @@ import dev.millrace.wire.ChunkInfo;
 import dev.millrace.wire.EncryptedChunk;
 import java.util.Optional;
 
-/// A `ChunkService` that reads from the node's volumes, and falls back to its cached parts. Only
-/// `read` uses the cache, so neither a writer nor a repair can mistake a cached part for a replica.
-/// Thread-safe.
+/// A `ChunkService` that reads from the node's volumes, and falls back to its cache of popular file
+/// parts. Only `read` uses the cache, so neither a writer nor a repair can mistake a cached part
+/// for a replica. A write that finds the disk full empties the cache and tries again. Thread-safe.
 public record CachingChunks(ChunkService volumes, PartCache cache) implements ChunkService {
   @Override
   public NodeId node() {

@@ -31,8 +31,11 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Caches parts (ranges of frames) of popular files on this node, as directed by the leader. Each
-/// part is stored in its own file. The index is only in memory, so the cache is empty after a
+/// Caches parts of popular files on this node, to spread their downloads over more nodes. A *part*
+/// is a range of a chunk's encrypted frames. The leader regularly sends an *order*, which is the
+/// full list of parts that this node should have.
+///
+/// Each part is stored in its own file. The index is only in memory, so the cache is empty after a
 /// restart. Thread-safe, but only one thread may call [#step].
 public final class PartCache {
   private static final Logger LOG = LoggerFactory.getLogger(PartCache.class);

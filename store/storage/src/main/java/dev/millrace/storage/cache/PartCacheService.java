@@ -12,8 +12,9 @@ import dev.millrace.wire.access.PartCalls;
 import java.io.File;
 import java.nio.file.Path;
 
-/// Runs a node's [PartCache]: receives the leader's list of parts to cache, and fetches them in a
-/// background task. Thread-safe.
+/// Runs a storage node's [PartCache], which holds extra copies of parts of popular files. This
+/// class receives the leader's list of parts to cache, and fetches them in a background task.
+/// Thread-safe.
 public final class PartCacheService {
   private static final int PERCENT = 100;
 
@@ -45,8 +46,8 @@ public final class PartCacheService {
     return new CachingChunks(volumes, cache);
   }
 
-  /// The cache leaves twice the disk's headroom free, so that it is emptied before a write is
-  /// refused for lack of space.
+  /// Returns the space available to the cache. It leaves twice the disks' reserved space (headroom)
+  /// free, so that the cache is emptied before a write is refused for lack of space.
   private PartCache.Capacity capacity() {
     long headRoom =
         disks.disks().stream().mapToLong(disk -> disk.info().headRoomBytes()).max().orElse(0);

@@ -39,8 +39,8 @@ public final class GarbageCollector {
   /// How long a chunk is listed before it is freed.
   static final Duration GRACE = Duty.garbageGrace();
 
-  /// The maximum number of chunks whose grace period is tracked. For further chunks, it starts once
-  /// there is capacity.
+  /// The maximum number of chunks whose grace period is tracked. Any further chunks start their
+  /// grace period only when earlier ones have been freed.
   private static final int MAX_NOTED = 200_000;
 
   /// The number of concurrent deletes, which share the disk's syncs.
@@ -60,6 +60,8 @@ public final class GarbageCollector {
   }
 
   /// Creates a collector that frees chunks immediately.
+  ///
+  /// @param proof asserts that no other process uses the store, so that no grace period is needed
   public static GarbageCollector withoutGrace(
       SoleWriter proof, Catalog catalog, StorageNodes nodes, Clock clock) {
     return new GarbageCollector(catalog, nodes, ChunkReaders.NONE, clock, Duration.ZERO);

@@ -20,8 +20,8 @@ import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Supplies a replacement for a damaged chunk by copying it from another member of its volume. A
-/// damaged shard is reconstructed from the other shards.
+/// Supplies a replacement for a damaged chunk by copying it from another node that stores the same
+/// volume (another *member*). A damaged erasure-coded shard is reconstructed from the other shards.
 public final class MemberRepair implements ChunkRepair {
   private static final Logger LOG = LoggerFactory.getLogger(MemberRepair.class);
 

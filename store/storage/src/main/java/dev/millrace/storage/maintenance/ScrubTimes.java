@@ -20,9 +20,9 @@ import java.util.TreeMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Records when each volume was last fully scrubbed. The file has one line for each volume, with
-/// its id and the time in milliseconds since 1970. If the file is lost or unreadable, all times
-/// count from now. Thread-safe.
+/// Records when each volume was last fully scrubbed (read and verified). The file has one line for
+/// each volume, with its id and the time in milliseconds since 1970. If the file is lost or
+/// unreadable, all times count from now. Thread-safe.
 final class ScrubTimes {
   private static final Logger LOG = LoggerFactory.getLogger(ScrubTimes.class);
 

@@ -26,9 +26,9 @@ import java.util.concurrent.Executor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Periodically reads and verifies every chunk on the node, and repairs damaged chunks from other
-/// members. Each disk has its own thread and rate limit. Thread-safe; scrubs may overlap. See
-/// decision 80.
+/// Periodically reads and verifies (*scrubs*) every chunk on the node, and repairs damaged chunks
+/// from the other nodes that store them. A *round* scrubs the volumes of one disk that are due.
+/// Each disk has its own thread and rate limit. Thread-safe; scrubs may overlap. See decision 80.
 public final class Scrubber {
   private static final Logger LOG = LoggerFactory.getLogger(Scrubber.class);
 
@@ -38,8 +38,9 @@ public final class Scrubber {
   /// @param bytesPerSecond the rate of a scheduled scrub on one disk, which is raised if it is too
   ///   slow to finish within `every`. A scrub that a user requests runs at full speed
   public record Schedule(Duration every, long bytesPerSecond) {
-    /// Returns the scrub rate for a disk that stores `storedBytes`. It leaves a fifth of the period
-    /// spare for delays.
+    /// Returns the scrub rate for a disk that stores `storedBytes`. It is at least 1.25 times the
+    /// rate needed to read everything in one period, which leaves a fifth of the period spare for
+    /// delays.
     long bytesPerSecondFor(long storedBytes) {
       return Math.max(bytesPerSecond, (long) (storedBytes * 1250.0 / every.toMillis()));
     }
@@ -159,8 +160,8 @@ public final class Scrubber {
   }
 
   /// Scrubs volumes in which reads have found damage, because there is often more. Each volume is
-  /// then skipped for a while, because members that repair from each other keep running into each
-  /// other's damage.
+  /// then skipped for a while, because nodes that repair from each other would otherwise keep
+  /// triggering each other's scrubs.
   public void check(List<VolumeId> suspect) {
     long now = clock.nanoTime();
     checkedNanos.values().removeIf(checked -> now - checked > CHECK_PAUSE.toNanos());
