@@ -13,11 +13,11 @@
         !{var policy = new StoragePolicy.Replicated(copies);}
         <option value="${policy.toString()}" selected="${policy.equals(bucket.policy())}">${copies == 1 ? "1 copy: lost if its machine fails" : copies + " copies: survives the loss of " + request.formats().count(copies - 1, "machine")}</option>
       @endfor
-      @for(var policy : SettingsPages.stripes(view))
+      @for(var policy : SettingsPages.erasurePolicies(view))
         <option value="${policy.toString()}" selected="${policy.equals(bucket.policy())}">${policy.members()} shards, ${policy.toString()}</option>
       @endfor
     </select>
-    @for(var policy : SettingsPages.stripes(view))
+    @for(var policy : SettingsPages.erasurePolicies(view))
       <p class="field__hint">${policy.toString()} ${PolicyAdvice.describe(policy)}${PolicyAdvice.warning(policy, (int) view.domains()).map(text -> "; " + text).orElse("")}.</p>
     @endfor
   </div>

@@ -60,7 +60,7 @@
     </div>
     @if(!listing.sorted() && !view.deleted())
         <p class="small muted">This folder has more than ${formats.number(Listing.SORTED_ENTRIES)} entries, so it can’t be sorted. Names are in character order, so bed10 comes before bed2.</p>
-      @elseif(listing.sorted() && !view.query().sorts(listing, view.sizes()))
+      @elseif(listing.sorted() && !view.query().foldersAreSorted(listing, view.sizes()))
         <p class="small muted">These folders are too large to sort by this column, so they are listed by name.</p>
       @endif
       <table class="table ${view.deleted() ? "" : "table--files"}">

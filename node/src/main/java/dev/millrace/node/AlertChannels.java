@@ -25,26 +25,27 @@ import java.util.function.Predicate;
 final class AlertChannels {
   private final StoredAlertSettings stored;
   private final NodeId node;
-  private final AlertDestinations file;
+  private final AlertDestinations configuredDestinations;
   private volatile List<AlertChannel> lastKnown;
-  private volatile boolean copied;
+  private volatile boolean settingsCopied;
 
   /// @param configured the channels in this node's settings
   AlertChannels(StoredAlertSettings stored, NodeId node, List<AlertChannel> configured) {
     this.stored = stored;
     this.node = node;
-    this.file = destinations(configured);
+    this.configuredDestinations = destinations(configured);
     this.lastKnown = configured;
   }
 
   /// Adds the API operations that show and change the alert destinations.
-  static void addTo(FrontendService service, StoredAlertSettings stored, Runnable prepare) {
+  static void addTo(
+      FrontendService service, StoredAlertSettings stored, Runnable beforeEachOperation) {
     service
         .handlers()
         .add(
             AlertOperations.GET_SETTINGS,
             (_, _) -> {
-              prepare.run();
+              beforeEachOperation.run();
               return stored.describe();
             });
     service
@@ -52,7 +53,7 @@ final class AlertChannels {
         .add(
             AlertOperations.CHANGE_SETTINGS,
             (caller, change) -> {
-              prepare.run();
+              beforeEachOperation.run();
               stored.change(caller, change, AlertChannels::channels, service.audit());
               return stored.describe();
             });
@@ -61,7 +62,7 @@ final class AlertChannels {
         .add(
             AlertOperations.RESET_SETTINGS,
             (caller, _) -> {
-              prepare.run();
+              beforeEachOperation.run();
               stored.reset(caller, service.audit());
               return stored.describe();
             });
@@ -71,7 +72,7 @@ final class AlertChannels {
   /// to report, it returns the previous ones.
   List<AlertChannel> current() {
     try {
-      lastKnown = channels(stored.effective(file));
+      lastKnown = channels(stored.effective(configuredDestinations));
     } catch (MillraceException e) {
       DutyRun.failed(e);
     }
@@ -81,21 +82,21 @@ final class AlertChannels {
   /// Copies this node's alert settings into the catalog, unless this process has already done so.
   ///
   /// @param isMaster tests whether a node ID belongs to a master
-  void copyFile(Predicate<String> isMaster, Clock clock, IdSource ids) {
-    if (!copied) {
+  void copyConfiguredSettings(Predicate<String> isMaster, Clock clock, IdSource ids) {
+    if (!settingsCopied) {
       try (Audit audit = Audit.shortLived(stored.records(), clock, ids)) {
-        stored.copyFile(node.toString(), file, isMaster, audit);
+        stored.copyFile(node.toString(), configuredDestinations, isMaster, audit);
       }
-      copied = true;
+      settingsCopied = true;
     }
   }
 
   /// Like [#current], but first copies this node's alert settings into the catalog, because a
   /// standalone node has no other background task that does so. A failure to copy them, for example
   /// because the disk is full, doesn't stop the alerts.
-  List<AlertChannel> currentAlone(Clock clock, IdSource ids) {
+  List<AlertChannel> currentOnStandaloneNode(Clock clock, IdSource ids) {
     try {
-      copyFile(_ -> false, clock, ids);
+      copyConfiguredSettings(_ -> false, clock, ids);
     } catch (MillraceException e) {
       DutyRun.failed(e);
     }

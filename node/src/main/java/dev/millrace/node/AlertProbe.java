@@ -31,9 +31,9 @@ final class AlertProbe {
 
   private AlertProbe() {}
 
-  static AlertOutcomes here(NodeId node, List<AlertChannel> channels) {
+  static AlertOutcomes testLocally(NodeId node, List<AlertChannel> channels) {
     return channels.isEmpty()
-        ? untried(node, "neither alerts.webhook nor alerts.email is set")
+        ? notTested(node, "neither alerts.webhook nor alerts.email is set")
         : new AlertOutcomes(
             channels.stream()
                 .map(channel -> {
@@ -46,28 +46,29 @@ final class AlertProbe {
   static Registration serve(
       Procedures procedures, NodeId node, Supplier<List<AlertChannel>> channels) {
     return procedures.serve(
-        TEST, (_, _) -> Bytes.copyOf(RecordJson.bytes(here(node, channels.get()))));
+        TEST, (_, _) -> Bytes.copyOf(RecordJson.bytes(testLocally(node, channels.get()))));
   }
 
-  static AlertOutcomes atMasters(ClusterView view, Peers peers) {
+  static AlertOutcomes testOnAllMasters(ClusterView view, Peers peers) {
     var masters = view.map().with(Role.MASTER);
     return new AlertOutcomes(
         masters.stream()
-            .gather(Gatherers.mapConcurrent(masters.size(), master -> at(master.id(), peers)))
+            .gather(
+                Gatherers.mapConcurrent(masters.size(), master -> testOnMaster(master.id(), peers)))
             .flatMap(it -> it.channels().stream())
             .toList());
   }
 
-  private static AlertOutcomes at(NodeId master, Peers peers) {
+  private static AlertOutcomes testOnMaster(NodeId master, Peers peers) {
     try {
       return RecordJson.read(
           peers.call(master, TEST, Done.DONE, DEADLINE).toArray(), AlertOutcomes.class);
     } catch (MillraceException e) {
-      return untried(master, String.valueOf(e.getMessage()));
+      return notTested(master, String.valueOf(e.getMessage()));
     }
   }
 
-  private static AlertOutcomes untried(NodeId node, String why) {
+  private static AlertOutcomes notTested(NodeId node, String why) {
     return new AlertOutcomes(
         List.of(new AlertOutcome(node.brief(), "none", false, Optional.of(why))));
   }

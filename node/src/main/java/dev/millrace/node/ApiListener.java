@@ -55,7 +55,7 @@ final class ApiListener implements AutoCloseable, NetworkSwitch.Servers {
   private final URI address;
   private final ServerCertificates certificates;
   private final FrontendService access;
-  private final Registration signIn;
+  private final Registration signInRegistration;
 
   /// The host to put in links while network access is enabled with the [NetworkSwitch], or empty
   /// while it is disabled.
@@ -92,8 +92,8 @@ final class ApiListener implements AutoCloseable, NetworkSwitch.Servers {
     }
   }
 
-  /// @param notReady supplies the reason why the node currently can't serve requests, or empty if
-  ///   it can
+  /// @param notReadyReason supplies the reason why the node currently can't serve requests, or
+  ///   empty if it can
   ApiListener(
       Home home,
       Binding binding,
@@ -103,15 +103,15 @@ final class ApiListener implements AutoCloseable, NetworkSwitch.Servers {
       VolunteerEndpoint volunteers,
       Supplier<Optional<String>> notReady) {
     Site site = binding.web().site();
-    warnWhenWide("api.host", binding.bind(), site.plainHttp());
+    warnIfPlainHttpIsExposed("api.host", binding.bind(), site.plainHttp());
     if (!binding.s3Bind().equals(binding.bind())) {
-      warnWhenWide("s3.host", binding.s3Bind(), site.plainHttp());
+      warnIfPlainHttpIsExposed("s3.host", binding.s3Bind(), site.plainHttp());
     }
     this.home = home;
     this.access = access;
     this.binding = binding;
     List<String> hosts = List.of(binding.host(), binding.advertised());
-    var own =
+    var ownCertificate =
         new SelfSignedCertificateStore(
             home.folder().resolve("tls"),
             () ->
@@ -121,7 +121,10 @@ final class ApiListener implements AutoCloseable, NetworkSwitch.Servers {
                     .toList(),
             Clock.system());
     this.certificates =
-        new ServerCertificates(binding.web().certificate(), own, binding.member().orElse(own::key));
+        new ServerCertificates(
+            binding.web().certificate(),
+            ownCertificate,
+            binding.member().orElse(ownCertificate::key));
     var config =
         new ApiConfig(
             binding.bind(),
@@ -132,14 +135,14 @@ final class ApiListener implements AutoCloseable, NetworkSwitch.Servers {
             HttpLimits.standard(),
             site,
             Optional.of(certificates));
-    access.volunteers().showCertificate(certificates::fingerprint);
+    access.volunteers().setCertificateFingerprint(certificates::fingerprint);
     var endpoints = new GatewayEndpoints(certificates::privateChain, binding.s3Address());
-    List<Route> further =
+    List<Route> additionalRoutes =
         new ArrayList<>(
             binding.web().console()
                 ? Console.routes(access, sandbox, endpoints, Clock.system())
                 : List.of());
-    further.add(volunteers.route());
+    additionalRoutes.add(volunteers.route());
     var api = new CompletableFuture<ApiServer>();
     this.s3 =
         new S3Listener(
@@ -151,7 +154,7 @@ final class ApiListener implements AutoCloseable, NetworkSwitch.Servers {
               var _ = api.thenAccept(it -> it.recordS3Response(operation, status));
             });
     try {
-      this.server = ApiServer.start(config, access, further, notReady);
+      this.server = ApiServer.start(config, access, additionalRoutes, notReady);
       api.complete(server);
     } catch (RuntimeException e) {
       s3.close();
@@ -168,7 +171,7 @@ final class ApiListener implements AutoCloseable, NetworkSwitch.Servers {
       s3.close();
       throw e;
     }
-    this.signIn = access.keepSignIn(home.node().toString(), binding.web().signIn());
+    this.signInRegistration = access.keepSignIn(home.node().toString(), binding.web().signIn());
     LOG.info("event=up address={} home={}", address, home.folder());
   }
 
@@ -227,7 +230,7 @@ final class ApiListener implements AutoCloseable, NetworkSwitch.Servers {
   /// Returns a message that tells the user where the console is. Until an administrator exists, it
   /// contains the one-time setup link. The result is empty if the catalog can't be read or doesn't
   /// support accounts yet.
-  Optional<String> welcome() {
+  Optional<String> welcomeMessage() {
     if (!binding.web().console()) {
       return Optional.of("The console is off (api.console)");
     }
@@ -262,7 +265,7 @@ final class ApiListener implements AutoCloseable, NetworkSwitch.Servers {
     return s3.describe();
   }
 
-  private static void warnWhenWide(String setting, String host, boolean plainHttp) {
+  private static void warnIfPlainHttpIsExposed(String setting, String host, boolean plainHttp) {
     try {
       if (!InetAddress.getByName(host).isLoopbackAddress() && plainHttp) {
         LOG.warn(
@@ -283,7 +286,7 @@ final class ApiListener implements AutoCloseable, NetworkSwitch.Servers {
   public void close() {
     try (server;
         s3;
-        signIn) {
+        signInRegistration) {
       RunningNode.retract(home.folder());
       LOG.info("event=stopping home={}", home.folder());
     }

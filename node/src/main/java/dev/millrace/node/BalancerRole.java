@@ -65,15 +65,15 @@ final class BalancerRole implements AutoCloseable {
   private final Thread leaseThread;
 
   /// Runs the balancers on a single thread, so that each one stops before the next one starts.
-  private final ExecutorService leaseHolder =
+  private final ExecutorService balancerExecutor =
       Executors.newSingleThreadExecutor(Thread.ofVirtual().name("millrace-primary").factory());
 
   /// This node's balancer, once it has resumed the previous primary's jobs.
   private volatile Optional<Balancer> running = Optional.empty();
 
-  /// @param leader sends a request to the leading master
+  /// @param leaseRequester sends a request to the leading master
   BalancerRole(
-      Function<BalancerCalls.LeaseRequest, BalancerCalls.LeaseResponse> leader,
+      Function<BalancerCalls.LeaseRequest, BalancerCalls.LeaseResponse> leaseRequester,
       Procedures procedures,
       PeerApi api,
       Factory factory,
@@ -83,7 +83,11 @@ final class BalancerRole implements AutoCloseable {
     this.api = api;
     this.factory = factory;
     LeaseClient leaseClient =
-        new LeaseClient(leader, lease -> leaseHolder.execute(() -> hold(lease)), ids, clock);
+        new LeaseClient(
+            leaseRequester,
+            lease -> balancerExecutor.execute(() -> runWhileLeaseHeld(lease)),
+            ids,
+            clock);
     // A virtual thread could wait for a carrier for longer than the lease lasts.
     this.leaseThread =
         Thread.ofPlatform()
@@ -130,20 +134,20 @@ final class BalancerRole implements AutoCloseable {
   private void requestLease(LeaseClient leaseClient) {
     try (leaseClient) {
       while (true) {
-        Optional<Balancer> now = running;
+        Optional<Balancer> currentBalancer = running;
         // house: the lease decides each pause, so there is no period
         Thread.sleep(
             leaseClient.step(
-                now.filter(Balancer::idle).isPresent(),
-                now.map(Balancer::refusedReports).orElse(0L),
-                now.map(Balancer::workerProblems).orElse(List.of())));
+                currentBalancer.filter(Balancer::idle).isPresent(),
+                currentBalancer.map(Balancer::refusedReports).orElse(0L),
+                currentBalancer.map(Balancer::workerProblems).orElse(List.of())));
       }
     } catch (InterruptedException _) {
       // The role was closed.
     }
   }
 
-  private void hold(HeldLease lease) {
+  private void runWhileLeaseHeld(HeldLease lease) {
     try (Closer closer = new Closer()) {
       Balancer balancer = factory.start(lease, closer);
       while (!resume(balancer)) {
@@ -197,9 +201,9 @@ final class BalancerRole implements AutoCloseable {
   public void close() {
     leaseThread.interrupt();
     Waits.uninterrupted(leaseThread::join);
-    leaseHolder.shutdown();
+    balancerExecutor.shutdown();
     Waits.uninterrupted(() -> {
-      if (!leaseHolder.awaitTermination(STOP_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
+      if (!balancerExecutor.awaitTermination(STOP_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
         LOG.info("event=primary-left-unfinished");
       }
     });

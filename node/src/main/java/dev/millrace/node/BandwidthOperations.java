@@ -22,7 +22,7 @@ final class BandwidthOperations {
         });
   }
 
-  static void addWithoutLines(Handlers handlers) {
+  static void addForStandaloneNode(Handlers handlers) {
     handlers.add(
         NetworkOperations.MEASURE_LINE,
         (_, _) -> {

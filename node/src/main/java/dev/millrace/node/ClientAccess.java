@@ -43,7 +43,7 @@ final class ClientAccess implements NodeAccess {
   }
 
   @Override
-  public Millrace open(Path home, LockTimeout waiting) {
+  public Millrace open(Path home, LockTimeout lockTimeout) {
     return Login.find(home)
         .orElseThrow(() ->
             new MillraceException(
@@ -53,7 +53,7 @@ final class ClientAccess implements NodeAccess {
   }
 
   @Override
-  public void prepareLogin(Path home, LockTimeout waiting) {
+  public void prepareLogin(Path home, LockTimeout lockTimeout) {
     if (!Files.exists(home.resolve(Login.FILE)) && DataFolders.at(home).isPresent()) {
       throw new MillraceException(
           ErrorCode.PRECONDITION_FAILED,
@@ -105,33 +105,33 @@ final class ClientAccess implements NodeAccess {
   }
 
   @Override
-  public int up(UpRequest request, LockTimeout waiting, Terminal terminal) {
+  public int up(UpRequest request, LockTimeout lockTimeout, Terminal terminal) {
     throw NodeAccess.needsNode("up");
   }
 
   @Override
-  public CatalogReport restoreCatalog(Path home, Optional<Instant> upTo, LockTimeout waiting) {
+  public CatalogReport restoreCatalog(Path home, Optional<Instant> upTo, LockTimeout lockTimeout) {
     throw NodeAccess.needsNode("catalog restore");
   }
 
   @Override
   public CatalogReport restoreCluster(
-      Path home, Optional<Instant> upTo, boolean forced, LockTimeout waiting) {
+      Path home, Optional<Instant> upTo, boolean forced, LockTimeout lockTimeout) {
     throw NodeAccess.needsNode("catalog restore");
   }
 
   @Override
-  public CatalogReport rebuildCatalog(Path home, boolean forced, LockTimeout waiting) {
+  public CatalogReport rebuildCatalog(Path home, boolean forced, LockTimeout lockTimeout) {
     throw NodeAccess.needsNode("catalog rebuild");
   }
 
   @Override
-  public CatalogReport undoCatalog(Path home, Optional<String> replaced, LockTimeout waiting) {
+  public CatalogReport undoCatalog(Path home, Optional<String> replaced, LockTimeout lockTimeout) {
     throw NodeAccess.needsNode("catalog undo");
   }
 
   @Override
-  public long recoverMasters(Path home, LockTimeout waiting) {
+  public long recoverMasters(Path home, LockTimeout lockTimeout) {
     throw NodeAccess.needsNode("masters recover");
   }
 

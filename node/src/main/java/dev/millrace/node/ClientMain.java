@@ -11,8 +11,8 @@ public final class ClientMain {
 
   /// Runs one command and ends the process with its exit status.
   public static void main(String[] args) {
-    String[] typed = Platform.current().originalArguments(ClientMain.class, args);
+    String[] originalArguments = Platform.current().originalArguments(ClientMain.class, args);
     // Unlike halt, exit deletes the native library that zstd unpacks into the temporary folder.
-    System.exit(CommandLine.run(typed, new ClientAccess(Clock.system())));
+    System.exit(CommandLine.run(originalArguments, new ClientAccess(Clock.system())));
   }
 }

@@ -36,27 +36,27 @@ import java.util.stream.Collectors;
 /// or by joining an existing one. Each step is idempotent, so running the same command again
 /// continues after a crash at any point.
 final class ClusterBootstrap {
-  private static final Set<Role> FIRST_NODE_NEEDS = Set.of(Role.MASTER, Role.STORAGE, Role.GATEWAY);
+  private static final Set<Role> FIRST_NODE_ROLES = Set.of(Role.MASTER, Role.STORAGE, Role.GATEWAY);
 
   private final Home home;
-  private final ClusterOptions asked;
+  private final ClusterOptions options;
   private final NodeContext context;
 
   /// Checks the request, and chooses the node's addresses.
   ///
   /// @throws MillraceException INVALID_ARGUMENT, CONFIGURATION
-  ClusterBootstrap(Home home, UpRequest request, Clock machine) {
-    var clock = new NodeClock(home, machine);
+  ClusterBootstrap(Home home, UpRequest request, Clock systemClock) {
+    var clock = new NodeClock(home, systemClock);
     this.home = home;
-    this.asked = request.clusterOptions();
+    this.options = request.clusterOptions();
     if (!home.inCluster()) {
-      check();
+      validateOptions();
     }
     NodeConfig config =
         ConfigReader.read(home.folder().resolve("millrace.toml"), request.settings());
     SecureRandom random = new SecureRandom();
     Optional<String> master =
-        Enrollment.masterHost(home.cluster(), home.node(), asked.token(), clock);
+        Enrollment.masterHost(home.cluster(), home.node(), options.token(), clock);
     HomeFiles.makePrivateFolder(home.cluster());
     Listeners listeners =
         Listeners.choose(
@@ -69,16 +69,18 @@ final class ClusterBootstrap {
             home, config, listeners, new IdSource(clock, random), random, clock, new Duties(clock));
   }
 
-  private void check() {
-    if (!asked.found() && asked.token().isEmpty()) {
+  private void validateOptions() {
+    if (!options.found() && options.token().isEmpty()) {
       throw refusal(
           "--listen, --roles and --label only apply to cluster nodes: add --cluster or --join");
     }
-    if (asked.found() && !asked.roles().isEmpty() && !asked.roles().containsAll(FIRST_NODE_NEEDS)) {
+    if (options.found()
+        && !options.roles().isEmpty()
+        && !options.roles().containsAll(FIRST_NODE_ROLES)) {
       throw refusal(
           "the first node needs the roles master, storage and gateway: add them to --roles");
     }
-    if (asked.token().isPresent() && Files.exists(home.catalog())) {
+    if (options.token().isPresent() && Files.exists(home.catalog())) {
       throw refusal(
           "it already contains a store, which can't be merged into a cluster: join with an empty home (--home), then copy the files into the cluster");
     }
@@ -101,7 +103,7 @@ final class ClusterBootstrap {
         home.node(),
         context.listeners().bind(),
         context.listeners().addresses(),
-        asked.labels(),
+        options.labels(),
         version,
         CatalogFolder.FORMAT);
   }
@@ -109,39 +111,39 @@ final class ClusterBootstrap {
   /// Performs the remaining steps of founding or joining. Does nothing if the home is already a
   /// member.
   ///
-  /// @param say receives messages for the user
-  void run(Consumer<String> say) {
-    if (asked.token().isPresent()) {
-      join(asked.token().get(), say);
+  /// @param printMessage receives messages for the user
+  void run(Consumer<String> printMessage) {
+    if (options.token().isPresent()) {
+      join(options.token().get(), printMessage);
     } else if (!home.inCluster()) {
-      found(say);
+      foundCluster(printMessage);
     }
-    if (Files.exists(founding())) {
-      CatalogFolder.found(context.catalog());
-      HomeFiles.remove(founding());
+    if (Files.exists(foundingMarker())) {
+      CatalogFolder.foundCluster(context.catalog());
+      HomeFiles.remove(foundingMarker());
     }
   }
 
   /// A marker file that exists until the first node's catalog has been converted to a master's
   /// catalog. The conversion happens after the home is marked as a cluster member, so that the home
   /// still works standalone until then.
-  private Path founding() {
+  private Path foundingMarker() {
     return home.cluster().resolve("founding");
   }
 
-  private void join(String token, Consumer<String> say) {
-    var joined = Enrollment.join(settings(), token, asked.roles(), context.clock());
+  private void join(String token, Consumer<String> printMessage) {
+    var joined = Enrollment.join(settings(), token, options.roles(), context.clock());
     if (!home.inCluster()) {
       home.enterCluster();
-      say.accept("joined " + describe(joined.cluster(), joined.roles()));
+      printMessage.accept("joined " + describe(joined.cluster(), joined.roles()));
     }
-    joined.warnings().forEach(warning -> say.accept("millrace: " + warning));
+    joined.warnings().forEach(warning -> printMessage.accept("millrace: " + warning));
   }
 
-  private void found(Consumer<String> say) {
+  private void foundCluster(Consumer<String> printMessage) {
     MasterKeys keys = HomeKeys.open(home, context.random());
-    adoptStore(say);
-    Set<Role> roles = asked.roles().isEmpty() ? Set.of(Role.values()) : asked.roles();
+    adoptStore(printMessage);
+    Set<Role> roles = options.roles().isEmpty() ? Set.of(Role.values()) : options.roles();
     ClusterId cluster = CatalogFolder.cluster(home.catalog());
     Enrollment.found(
         settings(),
@@ -150,20 +152,20 @@ final class ClusterBootstrap {
         roles,
         keys,
         context.clock());
-    HomeFiles.writeAtomically(founding(), "");
+    HomeFiles.writeAtomically(foundingMarker(), "");
     home.enterCluster();
-    say.accept("founded " + describe(cluster, roles));
+    printMessage.accept("founded " + describe(cluster, roles));
     if (context.listeners().addresses().data().resolve().getAddress().isLoopbackAddress()) {
-      say.accept(
+      printMessage.accept(
           "only this machine can reach it: start it with --listen ADDRESS so that other machines can join");
     }
   }
 
   /// Opens the standalone store one last time to prepare it for the cluster, or creates an empty
   /// store.
-  private void adoptStore(Consumer<String> say) {
+  private void adoptStore(Consumer<String> printMessage) {
     try (Disks disks =
-        new DiskSet(home, context.config(), context.ids(), context.clock()).openToFound()) {
+        new DiskSet(home, context.config(), context.ids(), context.clock()).openForNewCluster()) {
       EmbeddedNode.refuseLostCatalog(home, disks);
     }
     try (RaftCatalog catalog = RaftCatalog.open(context.catalog())) {
@@ -171,7 +173,7 @@ final class ClusterBootstrap {
       SystemBuckets.ensure(catalog, StoragePolicy.AUTO);
       for (BucketName bucket : AutoPolicy.adopt(catalog)) {
         if (!BucketName.SYSTEM.contains(bucket)) {
-          say.accept(
+          printMessage.accept(
               "bucket '%s' now has the auto policy: its files get up to three copies as machines join"
                   .formatted(bucket));
         }

@@ -68,8 +68,8 @@ final class ClusterNode implements AutoCloseable {
   private final PeerApi peerApi;
   private final NodeProbes probes;
   private final Closer gateway = new Closer();
-  private volatile Supplier<ClientUsage> clients = () -> ClientUsage.NONE;
-  private volatile @Nullable KeyHolder holder;
+  private volatile Supplier<ClientUsage> clientUsage = () -> ClientUsage.NONE;
+  private volatile @Nullable KeyHolder keyHolder;
   private @Nullable BalancerRole balancer;
   private volatile @Nullable ApiListener api;
   private volatile @Nullable MasterRole master;
@@ -77,7 +77,7 @@ final class ClusterNode implements AutoCloseable {
   private ClusterNode(
       NodeContext context,
       MemberSettings settings,
-      Consumer<MillraceException> refused,
+      Consumer<MillraceException> onRejected,
       Closer closer) {
     this.context = context;
     this.closer = closer;
@@ -108,7 +108,9 @@ final class ClusterNode implements AutoCloseable {
     this.peerApi = new PeerApi(admin);
     network.port().serveApi(peerApi);
     closer.add(
-        network.procedures().serve(TransferCalls.BEING_READ, (_, chunks) -> beingRead(chunks)));
+        network
+            .procedures()
+            .serve(TransferCalls.BEING_READ, (_, chunks) -> chunksBeingRead(chunks)));
     closer.add(ClusterDuties.serve(network.procedures(), context.duties()));
     closer.add(new BandwidthMeter(network.peers(), Clock.system()).serve(network.procedures()));
     var sampler = new ResourceSampler(runtime::runningTasks);
@@ -120,23 +122,23 @@ final class ClusterNode implements AutoCloseable {
         .start(
             network.procedures(),
             new NodeStatusSources(
-                () -> storage.usage(runtime.slots()).with(clients.get()),
+                () -> storage.usage(runtime.slots()).with(clientUsage.get()),
                 runtime.capabilities(),
-                () -> storage.routes().busy() + workers.busy(),
+                () -> storage.routes().activeRequestCount() + workers.runningTaskCount(),
                 probes::problems),
-            refused,
+            onRejected,
             context.duties());
   }
 
   /// Opens the disks and the ports, and starts looking for the masters.
   ///
-  /// @param refused called if the cluster permanently rejects this node
+  /// @param onRejected called if the cluster permanently rejects this node
   static ClusterNode open(
-      NodeContext context, MemberSettings settings, Consumer<MillraceException> refused) {
+      NodeContext context, MemberSettings settings, Consumer<MillraceException> onRejected) {
     MachineLoad.watch();
     Closer closer = new Closer();
     try {
-      return new ClusterNode(context, settings, refused, closer);
+      return new ClusterNode(context, settings, onRejected, closer);
     } catch (RuntimeException | Error e) {
       closer.close();
       throw e;
@@ -157,22 +159,22 @@ final class ClusterNode implements AutoCloseable {
   ///
   /// @throws MillraceException if a role can't start. The next step tries again
   void step() {
-    MasterRole present = master;
-    if (present != null && !membership().isMaster()) {
+    MasterRole currentMaster = master;
+    if (currentMaster != null && !membership().isMaster()) {
       master = null;
-      present.close();
+      currentMaster.close();
     }
     Set<Role> roles = network.roles();
     workers.step(roles);
     if (Service.KEYS.admits(roles)) {
-      if (holder == null) {
-        holder = new KeyHolder(context, network, storage, closer);
+      if (keyHolder == null) {
+        keyHolder = new KeyHolder(context, network, storage, closer);
       }
       if (master == null && membership().isMaster()) {
-        master = new MasterRole(context, network, holder, peerApi, probes::latency);
+        master = new MasterRole(context, network, keyHolder, peerApi, probes::latency);
       }
       if (api == null && roles.contains(Role.GATEWAY)) {
-        api = openGateway(holder);
+        api = openGateway(keyHolder);
       }
     }
     stepBalancer(Service.BALANCERS.admits(roles));
@@ -219,7 +221,7 @@ final class ClusterNode implements AutoCloseable {
         .handlers()
         .add(
             EventOperations.TEST_ALERTS,
-            (_, _) -> AlertProbe.atMasters(membership(), network.peers()));
+            (_, _) -> AlertProbe.testOnAllMasters(membership(), network.peers()));
     AlertChannels.addTo(
         service, new StoredAlertSettings(new Records(keys.catalog()), keys.masterKeys()), () -> {});
     var members = new ClusterDuties(membership(), network.peers());
@@ -234,8 +236,9 @@ final class ClusterNode implements AutoCloseable {
         service.handlers(),
         service.volunteers().records(),
         () -> membership().map().with(Role.GATEWAY));
-    var fixed = new NetworkSwitch(context.home().folder(), false, List::of);
-    new NetworkAccessHandlers(fixed, () -> Optional.ofNullable(api), publicUrl).addTo(service);
+    var disabledSwitch = new NetworkSwitch(context.home().folder(), false, List::of);
+    new NetworkAccessHandlers(disabledSwitch, () -> Optional.ofNullable(api), publicUrl)
+        .addTo(service);
     BandwidthOperations.addTo(
         service.handlers(), new BandwidthMeter(network.peers(), Clock.system()));
     var volunteers =
@@ -259,7 +262,7 @@ final class ClusterNode implements AutoCloseable {
                 service,
                 runtime.guardedSandbox(),
                 volunteers,
-                notReady(new AvailabilityCheck(service.as(Caller.HOME), context.clock()))));
+                notReadyReason(new AvailabilityCheck(service.as(Caller.HOME), context.clock()))));
     volunteers.advertise(context.home().node());
     admin.reachableAt(listener.address().toString());
     serveClients(keys, service.guard().clientFiles());
@@ -280,7 +283,7 @@ final class ClusterNode implements AutoCloseable {
     ClientEndpoint endpoint =
         gateway.add(
             new ClientEndpoint(
-                known::withKey,
+                known::findByPublicKey,
                 files,
                 workers.proxyWorkers(context.clock())::host,
                 context.ids(),
@@ -288,26 +291,26 @@ final class ClusterNode implements AutoCloseable {
     gateway.add(context.duties().startOnMapChange(Duty.CLIENT_KEYS, membership(), known::refresh));
     gateway.add(context.duties().start(Duty.CLIENTS, endpoint::step));
     membership().serve(endpoint);
-    clients = endpoint::usage;
+    clientUsage = endpoint::usage;
   }
 
-  private List<ChunkId> beingRead(List<ChunkId> chunks) {
+  private List<ChunkId> chunksBeingRead(List<ChunkId> chunks) {
     List<ChunkId> read = new ArrayList<>(storage.taskData().readers().among(chunks));
-    Optional.ofNullable(holder)
+    Optional.ofNullable(keyHolder)
         .ifPresent(keys -> read.addAll(keys.content().transfers().activeReads().among(chunks)));
     return read;
   }
 
-  private Supplier<Optional<String>> notReady(AvailabilityCheck check) {
+  private Supplier<Optional<String>> notReadyReason(AvailabilityCheck check) {
     return () ->
         membership().awaitOpen(Duration.ZERO) && check.current().atLeast(Availability.CATALOG)
             ? Optional.empty()
             : Optional.of("it can't reach the leader");
   }
 
-  private <T> T atLeader(Function<MasterRole, Optional<T>> duty) {
+  private <T> T atLeader(Function<MasterRole, Optional<T>> action) {
     return Optional.ofNullable(master)
-        .flatMap(duty)
+        .flatMap(action)
         .orElseThrow(() ->
             new MillraceException(
                 ErrorCode.NOT_LEADER,

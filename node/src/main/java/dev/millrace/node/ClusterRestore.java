@@ -54,12 +54,16 @@ final class ClusterRestore {
       MasterKeys keys = HomeKeys.existing(home, random);
       DiskSet disks =
           new DiskSet(home, ConfigReader.read(home.folder().resolve("millrace.toml")), ids, clock);
-      Procedures own = new Procedures(master);
+      Procedures localProcedures = new Procedures(master);
       closer.add(
-          new RestoreSource(master, closer.add(disks.open(false)), home.catalog()).serve(own));
+          new RestoreSource(master, closer.add(disks.open(false)), home.catalog())
+              .serve(localProcedures));
       ClusterCopies copies =
           new ClusterCopies(
-              master.map(), master.withLocalHandlers(own), new RecoveryCodec(keys), forced);
+              master.map(),
+              master.withLocalHandlers(localProcedures),
+              new RecoveryCodec(keys),
+              forced);
 
       closer.add(() -> FolderTree.remove(scratch));
       Disks collected = closer.add(disks.scratch(scratch));
@@ -74,7 +78,7 @@ final class ClusterRestore {
       try (RaftCatalog catalog = RaftCatalog.open(config)) {
         copies.addLaterVolumes(catalog);
       }
-      CatalogFolder.found(config);
+      CatalogFolder.foundCluster(config);
       return report(restored, copies);
     }
   }

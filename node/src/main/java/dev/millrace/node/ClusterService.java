@@ -27,12 +27,12 @@ final class ClusterService {
   private static final Duration PAUSE = Duration.ofMillis(250);
 
   /// How long startup may take before the user is told what the node is waiting for.
-  private static final Duration TOLD_AFTER = Duration.ofSeconds(10);
+  private static final Duration WAITING_MESSAGE_DELAY = Duration.ofSeconds(10);
 
   private final Home home;
   private final Terminal terminal;
   private final Clock clock;
-  private final Semaphore news = new Semaphore(0);
+  private final Semaphore wakeUpSignal = new Semaphore(0);
   private volatile boolean stopping;
   private volatile @Nullable MillraceException refusal;
   private String lastFailure = "";
@@ -53,11 +53,11 @@ final class ClusterService {
     LogSetup.neverBlock();
     try (var _ = terminal.interrupts().onStopOfNode(this::stop);
         ClusterNode node =
-            ClusterNode.open(bootstrap.context(), bootstrap.settings(), this::refuse);
-        var _ = node.membership().onChange(news::release)) {
+            ClusterNode.open(bootstrap.context(), bootstrap.settings(), this::onRejected);
+        var _ = node.membership().onChange(wakeUpSignal::release)) {
       start(node, provisioning);
       while (!stopping) {
-        rest(step(node::step, false));
+        awaitChange(tryStartupStep(node::step, false));
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -70,17 +70,17 @@ final class ClusterService {
 
   private void start(ClusterNode node, Provisioning provisioning) throws InterruptedException {
     long startNanos = clock.nanoTime();
-    boolean told = false;
+    boolean waitingMessageShown = false;
     while (!stopping) {
-      if (step(node::step, true)
+      if (tryStartupStep(node::step, true)
           && node.membership().awaitOpen(Duration.ZERO)
-          && step(
+          && tryStartupStep(
               () -> node.api().map(ApiListener::service).ifPresent(provisioning::apply), true)) {
         UpService.announce(terminal, home, node.api());
         return;
       }
-      if (!told && clock.nanoTime() - startNanos > TOLD_AFTER.toNanos()) {
-        told = true;
+      if (!waitingMessageShown && clock.nanoTime() - startNanos > WAITING_MESSAGE_DELAY.toNanos()) {
+        waitingMessageShown = true;
         UpService.say(
             terminal,
             BackgroundNodeStarter.WAITING_LINE
@@ -89,14 +89,14 @@ final class ClusterService {
                     .collect(Collectors.joining(", "))
                 + ". If they have moved, start this node with --join and a new token");
       }
-      rest(false);
+      awaitChange(false);
     }
   }
 
   /// Runs a step and returns whether it succeeded. During startup, a failure that needs the
   /// operator's attention is thrown, which stops the node. A node that is already running continues
   /// with its current roles.
-  private boolean step(Runnable step, boolean starting) {
+  private boolean tryStartupStep(Runnable step, boolean starting) {
     try {
       step.run();
       lastFailure = "";
@@ -116,20 +116,21 @@ final class ClusterService {
 
   /// Waits until the cluster map changes or the node is asked to stop.
   ///
-  /// @param settled false to wait for at most `PAUSE`
-  private void rest(boolean settled) throws InterruptedException {
-    if (news.tryAcquire(settled ? Long.MAX_VALUE : PAUSE.toMillis(), TimeUnit.MILLISECONDS)) {
-      news.drainPermits();
+  /// @param waitIndefinitely false to wait for at most `PAUSE`
+  private void awaitChange(boolean waitIndefinitely) throws InterruptedException {
+    if (wakeUpSignal.tryAcquire(
+        waitIndefinitely ? Long.MAX_VALUE : PAUSE.toMillis(), TimeUnit.MILLISECONDS)) {
+      wakeUpSignal.drainPermits();
     }
   }
 
-  private void refuse(MillraceException why) {
+  private void onRejected(MillraceException why) {
     refusal = why;
     stop();
   }
 
   private void stop() {
     stopping = true;
-    news.release();
+    wakeUpSignal.release();
   }
 }

@@ -61,7 +61,9 @@ public final class ClusterTraining {
       var key = new AccessKeyOperations.CreateKey(Optional.of(Training.USER), "");
       new S3Training(client.call(AccessKeyOperations.CREATE, key))
           .run(List.of(founder.s3().orElseThrow(), second.s3().orElseThrow()));
-      return status == ExitStatus.DONE ? getLink(client, first.resolveSibling("linked")) : status;
+      return status == ExitStatus.DONE
+          ? downloadSharedLink(client, first.resolveSibling("linked"))
+          : status;
     }
   }
 
@@ -106,7 +108,7 @@ public final class ClusterTraining {
   }
 
   /// Shares the file that [Training] has stored, and downloads it as a visitor.
-  private static int getLink(Millrace client, Path target) {
+  private static int downloadSharedLink(Millrace client, Path target) {
     var request =
         new LinkOperations.CreateLink(
             new BucketName("training"),
@@ -120,10 +122,10 @@ public final class ClusterTraining {
   }
 
   /// Starts a node that runs until the process ends.
-  private static RunningNode start(Path home, String how) {
+  private static RunningNode start(Path home, String clusterOption) {
     String[] command = {
       "up",
-      how,
+      clusterOption,
       "--home=" + home,
       "--label=machine=" + home.getFileName(),
       "--listen=127.0.0.1",

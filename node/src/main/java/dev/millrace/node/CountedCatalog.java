@@ -19,7 +19,7 @@ final class CountedCatalog implements Catalog {
   private final ReentrantReadWriteLock lock = new ReentrantReadWriteLock();
 
   @GuardedBy("lock")
-  private boolean shut;
+  private boolean changesBlocked;
 
   CountedCatalog(Catalog catalog) {
     this.catalog = catalog;
@@ -36,7 +36,7 @@ final class CountedCatalog implements Catalog {
   void shut() {
     lock.writeLock().lock();
     try {
-      shut = true;
+      changesBlocked = true;
     } finally {
       lock.writeLock().unlock();
     }
@@ -44,36 +44,36 @@ final class CountedCatalog implements Catalog {
 
   @Override
   public <R> R execute(CatalogCommand<R> command) {
-    if (ofVolumes(command)) {
-      return count(command);
+    if (changesOnlyVolumes(command)) {
+      return executeAndCount(command);
     }
     lock.readLock().lock();
     try {
-      if (shut) {
+      if (changesBlocked) {
         throw new MillraceException(
             ErrorCode.UNAVAILABLE, "node: it is shutting down: try again after it restarts");
       }
-      return count(command);
+      return executeAndCount(command);
     } finally {
       lock.readLock().unlock();
     }
   }
 
-  private <R> R count(CatalogCommand<R> command) {
-    boolean sent = true;
+  private <R> R executeAndCount(CatalogCommand<R> command) {
+    boolean mayHaveChanged = true;
     try {
       return catalog.execute(command);
     } catch (MillraceException e) {
-      sent = e.code() != ErrorCode.UNSUPPORTED; // Refused until an upgrade finishes.
+      mayHaveChanged = e.code() != ErrorCode.UNSUPPORTED; // Refused until an upgrade finishes.
       throw e;
     } finally {
-      changes.addAndGet(sent ? 1 : 0);
+      changes.addAndGet(mayHaveChanged ? 1 : 0);
     }
   }
 
   /// Returns whether a command changes only volumes. These commands refer to no chunk, and are
   /// needed to write any content, including the final copy of the catalog.
-  private static boolean ofVolumes(CatalogCommand<?> command) {
+  private static boolean changesOnlyVolumes(CatalogCommand<?> command) {
     return command instanceof CatalogCommand.CreateVolume
         || command instanceof CatalogCommand.SealVolume;
   }

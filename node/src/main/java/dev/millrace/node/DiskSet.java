@@ -60,11 +60,11 @@ final class DiskSet {
     try {
       List<Path> known = HomeDisks.remembered(home);
       for (Path folder : HomeDisks.folders(home, config.disks())) {
-        boolean own = folder.equals(home.firstDisk());
-        if (!own && Files.isDirectory(folder)) {
+        boolean isHomeDisk = folder.equals(home.firstDisk());
+        if (!isHomeDisk && Files.isDirectory(folder)) {
           HomePermissions.check(folder); // the home's own disk was checked with the home
         }
-        if (own ? firstStart : !known.contains(folder)) {
+        if (isHomeDisk ? firstStart : !known.contains(folder)) {
           stores.add(DiskStore.openOrCreate(folder, home.node(), options, ids, clock));
           HomeDisks.remember(home, folder);
         } else {
@@ -115,20 +115,20 @@ final class DiskSet {
         "remove it from " + home.folder().resolve("disks") + " and from storage.disks");
   }
 
-  private static Disks requireAll(Disks disks, String howToGiveUp) {
+  private static Disks requireAll(Disks disks, String removalAdvice) {
     Optional<DiskInfo> absent = disks.usage().disks().stream().filter(DiskInfo::absent).findFirst();
     if (absent.isPresent()) {
       disks.close();
       throw new MillraceException(
           ErrorCode.NO_SUCH_FILE,
           "disk %s: the disk is not mounted: mount it; if it is permanently lost, %s"
-              .formatted(absent.get().path(), howToGiveUp));
+              .formatted(absent.get().path(), removalAdvice));
     }
     return disks;
   }
 
   /// Opens the disks of a standalone node. If the catalog is missing, all disks must be present.
-  Disks openAlone() {
+  Disks openStandalone() {
     home.refuseUnfinishedRestore();
     return CatalogFolder.isMissingOrEmpty(home.catalog())
         ? openAll(!Files.exists(home.catalog()))
@@ -137,8 +137,8 @@ final class DiskSet {
 
   /// Opens the disks of a machine that is founding a cluster. All must be present, because the
   /// first start in a cluster creates the home's own disk if it is missing.
-  Disks openToFound() {
-    return requireAll(openAlone(), "remove it with 'millrace disks remove'");
+  Disks openForNewCluster() {
+    return requireAll(openStandalone(), "remove it with 'millrace disks remove'");
   }
 
   /// Opens all disks to restore a backup's volumes. The volume size is unlimited, because those
@@ -173,12 +173,12 @@ final class DiskSet {
             "disk %s: this node already uses it: if you have put files back into it, restart the node"
                 .formatted(folder));
       }
-      return use(
+      return attach(
           disks,
           DiskStore.openOrCreate(HomeDisks.createFolder(path), home.node(), options(), ids, clock));
     }
     disks.noteAbsent(folder);
-    return use(
+    return attach(
         disks,
         reopen(folder, options())
             .orElseThrow(() ->
@@ -188,7 +188,7 @@ final class DiskSet {
                         .formatted(folder))));
   }
 
-  private DiskInfo use(Disks disks, DiskStore store) {
+  private DiskInfo attach(Disks disks, DiskStore store) {
     boolean done = false;
     try {
       if (disks.disks().stream().anyMatch(other -> VolumeMerge.overlap(store, other))) {
@@ -219,14 +219,14 @@ final class DiskSet {
           "it is not an absent disk of this node: choose one that 'millrace disks' shows as absent");
     }
     disks.noteAbsent(folder);
-    Optional<DiskStore> back = reopen(folder, options());
-    if (back.isPresent()) {
-      back.get().close();
+    Optional<DiskStore> reopened = reopen(folder, options());
+    if (reopened.isPresent()) {
+      reopened.get().close();
       throw refusal(
           folder, "it is available again: add it with 'millrace disks add " + folder + "'");
     }
     if (folder.equals(home.firstDisk())) {
-      use(disks, DiskStore.openOrCreate(folder, home.node(), options(), ids, clock));
+      attach(disks, DiskStore.openOrCreate(folder, home.node(), options(), ids, clock));
     } else {
       HomeDisks.forget(home, folder);
       disks.forgetAbsent(folder);

@@ -97,7 +97,7 @@ public final class EmbeddedNode implements Millrace {
   private volatile Supplier<URI> publicUrl = this::plannedUrl;
 
   /// Whether all background tasks have been started, as they are by `up`.
-  private volatile boolean running;
+  private volatile boolean dutiesStarted;
 
   @GuardedBy("this")
   private @Nullable FrontendService service;
@@ -115,7 +115,7 @@ public final class EmbeddedNode implements Millrace {
       Map<String, String> settings,
       Resume resume,
       NodeClock clock,
-      Consumer<String> told,
+      Consumer<String> userNotices,
       Closer closer) {
     home.requireAlone();
     this.home = home;
@@ -128,7 +128,7 @@ public final class EmbeddedNode implements Millrace {
     this.network = networkSwitch(home, config);
     this.keys = HomeKeys.open(home, random);
     DiskSet diskSet = new DiskSet(home, config, ids, clock);
-    Disks disks = closer.add(diskSet.openAlone());
+    Disks disks = closer.add(diskSet.openStandalone());
     refuseLostCatalog(home, disks);
     var background = new Duties(clock, LogSetup.file(home.folder()).resolveSibling("duties"));
     RaftCatalog raft =
@@ -136,7 +136,7 @@ public final class EmbeddedNode implements Millrace {
             RaftCatalog.open(
                 CatalogConfig.embedded(home.catalog(), home.node(), clock, ids)
                     .notifying(background.catalogWakeups()::signal),
-                told));
+                userNotices));
     home.raiseFormat(CatalogFolder.FORMAT);
     ids.startAfter(raft.lastId());
     CountedCatalog catalog = new CountedCatalog(raft);
@@ -158,23 +158,22 @@ public final class EmbeddedNode implements Millrace {
     var parts =
         new NodeMaintenance.Parts(home, time, disks, nodes, catalog, raft, content, keys, copier);
     var maintenance = new NodeMaintenance(parts, config, duties, ids);
-    health.follow(maintenance.scrubber());
+    health.trackOverdueScrubs(maintenance.scrubber());
     closer.add(() -> maintenance.lastRound(new SoleWriter()));
     this.runtime = closer.add(new JobRuntime(home, config, ids, clock));
     runtime.expireCopies(duties);
     this.sampler = new ResourceSampler(runtime::runningTasks);
-    ResumeRule inFlight = runtime.resumeRule();
+    ResumeRule resumeRule = runtime.resumeRule();
     JobRuntime.Local local = runtime.start(catalog, content, closer);
     Balancer balancer = local.balancer();
     var store = new ServiceAssembly.Store(catalog, content, leases, keys);
     this.assembly = new ServiceAssembly(store, config, ids, duties);
     this.newEndpoint = () -> assembly.newVolunteerEndpoint(service(), local.host());
-    resumeJobs(balancer, resume, inFlight);
+    resumeJobs(balancer, resume, resumeRule);
     closer.add(maintenance.start());
     this.jobs = balancer;
     this.records = catalog;
-    // Write audit log entries without counting them as catalog changes. Otherwise every command
-    // that only reads would trigger a new backup copy of the catalog.
+    // Audit log entries don't count as changes, or every read would trigger a copy of the catalog.
     this.forCommand = () -> new LocalCommandAccess(this, raft, ids, clock);
     this.backups = closer.add(new MachineBackups(home, raft, store, content, config, ids, duties));
     this.admin =
@@ -197,11 +196,11 @@ public final class EmbeddedNode implements Millrace {
     return new NetworkSwitch(home.folder(), switchable, HostNames::networkAddresses);
   }
 
-  private static void resumeJobs(Balancer balancer, Resume resume, ResumeRule inFlight) {
+  private static void resumeJobs(Balancer balancer, Resume resume, ResumeRule resumeRule) {
     if (resume == Resume.AT_ONCE) {
-      balancer.resumeAll(inFlight);
+      balancer.resumeAll(resumeRule);
     } else {
-      balancer.resumeWhenAsked(inFlight);
+      balancer.resumeWhenAsked(resumeRule);
     }
   }
 
@@ -239,7 +238,7 @@ public final class EmbeddedNode implements Millrace {
   /// Opens a home with the given clock.
   public static EmbeddedNode open(Path home, Clock clock) {
     return over(
-        HomeOpener.own(home, NodeAccess.LockTimeout.none()),
+        HomeOpener.openExclusively(home, NodeAccess.LockTimeout.none()),
         Map.of(),
         Resume.AT_ONCE,
         clock,
@@ -251,11 +250,16 @@ public final class EmbeddedNode implements Millrace {
   /// @throws dev.millrace.base.MillraceException HOME_VERSION, KEY_MISSING, CORRUPT_CATALOG,
   ///   CORRUPT_LOG, CONFIGURATION, DISK_FULL, READ_ONLY, ACCESS_DENIED, IO_ERROR
   static EmbeddedNode over(
-      Home home, Map<String, String> settings, Resume resume, Clock clock, Consumer<String> told) {
+      Home home,
+      Map<String, String> settings,
+      Resume resume,
+      Clock clock,
+      Consumer<String> userNotices) {
     Closer closer = new Closer();
     closer.add(home);
     try {
-      return new EmbeddedNode(home, settings, resume, new NodeClock(home, clock), told, closer);
+      return new EmbeddedNode(
+          home, settings, resume, new NodeClock(home, clock), userNotices, closer);
     } catch (RuntimeException | Error e) {
       closer.close();
       throw e;
@@ -282,16 +286,17 @@ public final class EmbeddedNode implements Millrace {
           closer.add(
               assembly.newService(
                   this, this::publicUrl, files()::openChosen, backups.master(), false));
-      service.s3IsAt(config.s3Url());
+      service.setS3Endpoint(config.s3Url());
       service
           .handlers()
           .add(
               EventOperations.TEST_ALERTS,
-              (_, _) -> AlertProbe.here(home().node(), alertChannels()));
+              (_, _) -> AlertProbe.testLocally(home().node(), alertChannels()));
       AlertChannels.addTo(service, alertSettings(), this::alertChannels);
       service
           .handlers()
-          .add(DutyOperations.LIST_DUTIES, (_, _) -> DutyListing.of(health.duties(), running));
+          .add(
+              DutyOperations.LIST_DUTIES, (_, _) -> DutyListing.of(health.duties(), dutiesStarted));
       ResourceListing.addTo(
           service.handlers(),
           this::admin,
@@ -299,8 +304,8 @@ public final class EmbeddedNode implements Millrace {
               List.of(sampler.report(seconds).of(home.node(), admin.nodes().getFirst().host())));
       GatewayListing.addTo(service.handlers(), service.volunteers().records(), List::of);
       new NetworkAccessHandlers(network, () -> api, this::publicUrl).addTo(service);
-      BandwidthOperations.addWithoutLines(service.handlers());
-      service.homeTokenIsReplacedBy(token::replace);
+      BandwidthOperations.addForStandaloneNode(service.handlers());
+      service.setHomeTokenReplacer(token::replace);
     }
     return service;
   }
@@ -334,8 +339,8 @@ public final class EmbeddedNode implements Millrace {
   }
 
   /// Sets the address of this node's API.
-  void listensAt(URI address, Supplier<URI> forPeople) {
-    publicUrl = forPeople;
+  void listensAt(URI address, Supplier<URI> publicUrlSupplier) {
+    publicUrl = publicUrlSupplier;
     admin.reachableAt(address.toString());
   }
 
@@ -377,7 +382,7 @@ public final class EmbeddedNode implements Millrace {
   }
 
   private List<AlertChannel> alertChannels() {
-    return alerts().currentAlone(duties.clock(), ids);
+    return alerts().currentOnStandaloneNode(duties.clock(), ids);
   }
 
   /// Returns the alert channels. They are created lazily, because file commands don't need them.
@@ -395,7 +400,7 @@ public final class EmbeddedNode implements Millrace {
   /// Starts the background tasks that count under-replicated files (the ledger), run scheduled
   /// backups, and send events and alerts. They run until the returned registration is closed.
   Registration startDuties() {
-    running = true;
+    dutiesStarted = true;
     runtime.keepEnginesWaiting();
     return Registration.of(
         health.start(),

@@ -42,11 +42,11 @@ final class GatewayDiscovery {
   private static final Duration PAUSE = Duration.ofMillis(100);
 
   private final Path folder;
-  private final Consumer<String> told;
+  private final Consumer<String> warnings;
 
-  /// @param told receives warnings for the user
-  GatewayDiscovery(Path folder, Consumer<String> told) {
-    this.told = told;
+  /// @param warnings receives warnings for the user
+  GatewayDiscovery(Path folder, Consumer<String> warnings) {
+    this.warnings = warnings;
     this.folder = folder;
   }
 
@@ -56,11 +56,11 @@ final class GatewayDiscovery {
   /// @throws MillraceException UNAVAILABLE, CANCELLED
   Optional<Millrace> open(LockTimeout waiting) {
     awaitStart(waiting);
-    if (!listed() && Files.exists(folder.resolve("catalog")) && ofLocal().isEmpty()) {
+    if (!hasGatewayList() && Files.exists(folder.resolve("catalog")) && localGateways().isEmpty()) {
       return Optional.empty();
     }
     RemoteMillrace cluster = RemoteMillrace.ofCluster(this::gateways);
-    long leastDirectBytes = direct() ? DirectFiles.WORTHWHILE_BYTES : Long.MAX_VALUE;
+    long leastDirectBytes = shouldBypassGateway() ? DirectFiles.WORTHWHILE_BYTES : Long.MAX_VALUE;
     return Optional.of(
         cluster.with(new DirectFiles(cluster.files(), cluster.plans(), leastDirectBytes)));
   }
@@ -68,7 +68,7 @@ final class GatewayDiscovery {
   /// Returns whether large files should bypass the gateway and be transferred directly to and from
   /// storage nodes. By default, a gateway on this machine isn't bypassed, because the data crosses
   /// the network only once either way.
-  private boolean direct() {
+  private boolean shouldBypassGateway() {
     return switch (System.getenv(DIRECT)) {
       case null -> gateways().getFirst().socket().isEmpty();
       case "always" -> true;
@@ -89,20 +89,20 @@ final class GatewayDiscovery {
     }
   }
 
-  private boolean listed() {
+  private boolean hasGatewayList() {
     return Files.exists(folder.resolve(GatewayList.NAME));
   }
 
   private void awaitStart(LockTimeout waiting) {
     Clock clock = Clock.system();
     long startNanos = clock.nanoTime();
-    for (boolean said = false; starting(); said = true) {
+    for (boolean waitAnnounced = false; starting(); waitAnnounced = true) {
       if (Duration.ofNanos(clock.nanoTime() - startNanos).compareTo(waiting.limit()) >= 0) {
         throw new MillraceException(
             ErrorCode.UNAVAILABLE,
             "home " + folder + ": its cluster is still starting: wait longer with --wait");
       }
-      if (!said) {
+      if (!waitAnnounced) {
         waiting.told().accept("home " + folder + ": waiting until its cluster is ready");
       }
       waiting.stop().pause(PAUSE);
@@ -110,7 +110,7 @@ final class GatewayDiscovery {
   }
 
   private boolean starting() {
-    if (listed()) {
+    if (hasGatewayList()) {
       return Files.exists(RunningNode.tokenFile(folder))
           && running(folder).isEmpty()
           && Home.holder(folder).isPresent()
@@ -140,17 +140,17 @@ final class GatewayDiscovery {
   }
 
   private List<Gateway> gateways() {
-    List<Gateway> found = listed() ? ofList() : ofLocal();
+    List<Gateway> found = hasGatewayList() ? listedGateways() : localGateways();
     if (found.isEmpty()) {
       throw new MillraceException(
           ErrorCode.UNAVAILABLE,
           "home %s: none of its cluster's gateways is running: start it with 'millrace %s'"
-              .formatted(folder, listed() ? "up" : "local N"));
+              .formatted(folder, hasGatewayList() ? "up" : "local N"));
     }
     return found;
   }
 
-  private List<Gateway> ofList() {
+  private List<Gateway> listedGateways() {
     if (!Files.exists(RunningNode.tokenFile(folder))) {
       throw new MillraceException(
           ErrorCode.UNAUTHENTICATED,
@@ -165,13 +165,13 @@ final class GatewayDiscovery {
       TlsChoice tls =
           Hosts.isLoopback(Endpoint.of(address).host()) && !Files.exists(authority)
               ? TlsChoice.PLAIN
-              : AuthorityTrust.keptIn(authority, token, told);
+              : AuthorityTrust.keptIn(authority, token, warnings);
       found.putIfAbsent(address, new Gateway(address, Optional.empty(), token, false, tls));
     }
     return List.copyOf(found.values());
   }
 
-  private List<Gateway> ofLocal() {
+  private List<Gateway> localGateways() {
     Path local = folder.resolve(LOCAL);
     String[] names = local.toFile().list();
     return Stream.ofNullable(names)

@@ -55,7 +55,7 @@ public final class HomeAccess implements NodeAccess {
   }
 
   @Override
-  public Millrace open(Path home, LockTimeout waiting) {
+  public Millrace open(Path home, LockTimeout lockTimeout) {
     if (isLoggedIn(home)) {
       Optional<Login> login = Login.find(home);
       if (login.isPresent()) {
@@ -63,14 +63,15 @@ public final class HomeAccess implements NodeAccess {
       }
     }
     if (leadsToCluster(home)) {
-      Optional<Millrace> cluster = new GatewayDiscovery(home, waiting.told()).open(waiting);
+      Optional<Millrace> cluster = new GatewayDiscovery(home, lockTimeout.told()).open(lockTimeout);
       if (cluster.isPresent()) {
         return cluster.get();
       }
     }
-    return switch (HomeOpener.enter(home, waiting)) {
+    return switch (HomeOpener.enter(home, lockTimeout)) {
       case Found.Own(Home own) ->
-          EmbeddedNode.over(own, Map.of(), Resume.WHEN_ASKED, clock, waiting.told()).forCommand();
+          EmbeddedNode.over(own, Map.of(), Resume.WHEN_ASKED, clock, lockTimeout.told())
+              .forCommand();
       case Found.Running(RunningNode running) -> RemoteMillrace.of(running.gateway(home, true));
     };
   }
@@ -100,8 +101,8 @@ public final class HomeAccess implements NodeAccess {
   }
 
   @Override
-  public void prepareLogin(Path home, LockTimeout waiting) {
-    LoginHome.prepare(home, waiting, clock);
+  public void prepareLogin(Path home, LockTimeout lockTimeout) {
+    LoginHome.prepare(home, lockTimeout, clock);
   }
 
   @Override
@@ -136,11 +137,11 @@ public final class HomeAccess implements NodeAccess {
   }
 
   @Override
-  public int up(UpRequest asked, LockTimeout waiting, Terminal terminal) {
+  public int up(UpRequest asked, LockTimeout lockTimeout, Terminal terminal) {
     Map<String, String> settings = new HashMap<>(Provisioning.read(terminal).wanted().settings());
     settings.putAll(asked.settings());
     var request = new UpRequest(asked.home(), settings, asked.clusterOptions());
-    Home home = HomeOpener.own(request.home(), waiting);
+    Home home = HomeOpener.openExclusively(request.home(), lockTimeout);
     if (home.inCluster()
         || !request.clusterOptions().equals(ClusterOptions.NONE)
         || request.settings().containsKey("cluster.listen")) {
@@ -149,7 +150,7 @@ public final class HomeAccess implements NodeAccess {
       }
     } else {
       try (EmbeddedNode node =
-          EmbeddedNode.over(home, request.settings(), Resume.AT_ONCE, clock, waiting.told())) {
+          EmbeddedNode.over(home, request.settings(), Resume.AT_ONCE, clock, lockTimeout.told())) {
         UpService.run(node, terminal);
       }
     }
@@ -162,30 +163,33 @@ public final class HomeAccess implements NodeAccess {
   }
 
   @Override
-  public CatalogReport restoreCatalog(Path home, Optional<Instant> upTo, LockTimeout waiting) {
-    try (RecoverySession session = RecoverySession.over(HomeOpener.own(home, waiting), clock)) {
+  public CatalogReport restoreCatalog(Path home, Optional<Instant> upTo, LockTimeout lockTimeout) {
+    try (RecoverySession session =
+        RecoverySession.open(HomeOpener.openExclusively(home, lockTimeout), clock)) {
       return session.restore(upTo);
     }
   }
 
   @Override
   public CatalogReport restoreCluster(
-      Path home, Optional<Instant> upTo, boolean forced, LockTimeout waiting) {
-    try (Home own = HomeOpener.own(home, waiting)) {
+      Path home, Optional<Instant> upTo, boolean forced, LockTimeout lockTimeout) {
+    try (Home own = HomeOpener.openExclusively(home, lockTimeout)) {
       return new ClusterRestore(own, clock).run(upTo, forced);
     }
   }
 
   @Override
-  public CatalogReport rebuildCatalog(Path home, boolean forced, LockTimeout waiting) {
-    try (RecoverySession session = RecoverySession.over(HomeOpener.own(home, waiting), clock)) {
+  public CatalogReport rebuildCatalog(Path home, boolean forced, LockTimeout lockTimeout) {
+    try (RecoverySession session =
+        RecoverySession.open(HomeOpener.openExclusively(home, lockTimeout), clock)) {
       return session.rebuild(forced);
     }
   }
 
   @Override
-  public CatalogReport undoCatalog(Path home, Optional<String> replaced, LockTimeout waiting) {
-    try (RecoverySession session = RecoverySession.over(HomeOpener.own(home, waiting), clock)) {
+  public CatalogReport undoCatalog(Path home, Optional<String> replaced, LockTimeout lockTimeout) {
+    try (RecoverySession session =
+        RecoverySession.open(HomeOpener.openExclusively(home, lockTimeout), clock)) {
       return session.undo(replaced);
     }
   }
@@ -202,12 +206,12 @@ public final class HomeAccess implements NodeAccess {
   }
 
   @Override
-  public long recoverMasters(Path folder, LockTimeout waiting) {
-    try (Home home = HomeOpener.own(folder, waiting)) {
+  public long recoverMasters(Path folder, LockTimeout lockTimeout) {
+    try (Home home = HomeOpener.openExclusively(folder, lockTimeout)) {
       if (!home.inCluster()) {
         throw NoCluster.refusal();
       }
-      if (new GatewayDiscovery(folder, waiting.told()).hasLeader()) {
+      if (new GatewayDiscovery(folder, lockTimeout.told()).hasLeader()) {
         throw new MillraceException(
             ErrorCode.PRECONDITION_FAILED,
             "cluster: a quorum of masters is still running, so a recovery would split the cluster: start this node with 'millrace up'");

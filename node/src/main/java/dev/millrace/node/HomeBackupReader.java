@@ -73,7 +73,7 @@ final class HomeBackupReader implements BackupReader {
     }
 
     @Override
-    public synchronized void at(long doneBytes, long totalBytes) {
+    public synchronized void report(long doneBytes, long totalBytes) {
       done = doneBytes;
       total = totalBytes;
       check();
@@ -86,18 +86,18 @@ final class HomeBackupReader implements BackupReader {
   }
 
   /// Opens a target with the master keys of a home, or of the first node of `millrace local`.
-  static HomeBackupReader withKeysOf(Path home, SealedTarget sealed, Clock clock) {
+  static HomeBackupReader withKeysOf(Path home, SealedTarget encryptedTarget, Clock clock) {
     MasterKeys keys =
         Stream.of(home.resolve(GatewayDiscovery.LOCAL).resolve("1"), home)
             .flatMap(folder -> HomeKeys.find(folder, new SecureRandom()).stream())
-            .filter(it -> TargetSecrets.canDecrypt(sealed, it))
+            .filter(it -> TargetSecrets.canDecrypt(encryptedTarget, it))
             .findFirst()
             .orElseThrow(() ->
                 new MillraceException(
                     ErrorCode.KEY_MISSING,
                     "home %s: it does not have the store's master keys: add --recovery-key-stdin"
                         .formatted(home)));
-    return new HomeBackupReader(TargetSecrets.of(sealed, keys), clock);
+    return new HomeBackupReader(TargetSecrets.of(encryptedTarget, keys), clock);
   }
 
   private static Path scratch() {
@@ -154,7 +154,7 @@ final class HomeBackupReader implements BackupReader {
       BackupReader.ProgressListener listener) {
     requireEmpty(folder);
     var restore = new StoreRestore(source, snapshot, new Watched(listener));
-    try (Home home = HomeOpener.own(folder, waiting)) {
+    try (Home home = HomeOpener.openExclusively(folder, waiting)) {
       requireEmpty(folder);
       LogSetup.toFile(folder);
       var ids = new IdSource(clock, new SecureRandom());

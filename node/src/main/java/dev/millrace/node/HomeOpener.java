@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /// free or a node starts on it. Not thread-safe.
 final class HomeOpener {
   /// The user is only told about waits that last longer than this.
-  private static final Duration TOLD_AFTER = Duration.ofSeconds(1);
+  private static final Duration ANNOUNCE_WAIT_AFTER = Duration.ofSeconds(1);
 
   /// The result of entering a home.
   sealed interface Found {
@@ -34,33 +34,33 @@ final class HomeOpener {
   }
 
   private final Path folder;
-  private final LockTimeout waiting;
+  private final LockTimeout lockTimeout;
   private final Clock clock = Clock.system();
   private final long begunNanos = clock.nanoTime();
-  private @Nullable RunningNode seen;
+  private @Nullable RunningNode previouslySeenNode;
   private @Nullable RunningNode running;
-  private boolean told;
+  private boolean waitAnnounced;
 
-  private HomeOpener(Path folder, LockTimeout waiting) {
+  private HomeOpener(Path folder, LockTimeout lockTimeout) {
     this.folder = folder;
-    this.waiting = waiting;
+    this.lockTimeout = lockTimeout;
   }
 
   /// Opens the home, or returns the node that is running on it.
   ///
   /// @throws MillraceException HOME_IN_USE if another command keeps the home open beyond the
   ///   timeout, CANCELLED, and the failures of [Home#open]
-  static Found enter(Path folder, LockTimeout waiting) {
-    return new HomeOpener(folder, waiting).enter();
+  static Found enter(Path folder, LockTimeout lockTimeout) {
+    return new HomeOpener(folder, lockTimeout).enter();
   }
 
   /// Opens the home for this process alone. Fails if a node is running on it or if it contains a
   /// login.
   ///
   /// @throws MillraceException as [#enter], and HOME_IN_USE immediately if a node is running
-  static Home own(Path folder, LockTimeout waiting) {
+  static Home openExclusively(Path folder, LockTimeout lockTimeout) {
     Login.requireNone(folder);
-    return switch (enter(folder, waiting)) {
+    return switch (enter(folder, lockTimeout)) {
       case Found.Own(Home home) -> home;
       case Found.Running(RunningNode node) -> throw inUse(folder, node);
     };
@@ -68,13 +68,13 @@ final class HomeOpener {
 
   private Found enter() {
     if (!Files.isRegularFile(folder.resolve("home"))) {
-      HomeFolderCheck.prepare(folder, waiting.told());
+      HomeFolderCheck.prepare(folder, lockTimeout.told());
     }
     IdSource ids = new IdSource(clock, new SecureRandom());
     Optional<Home> home = Home.open(folder, ids);
-    BooleanSupplier goOn = () -> !nodeRuns() && withinLimit();
-    while (home.isEmpty() && goOn.getAsBoolean()) {
-      home = Home.await(folder, ids, goOn);
+    BooleanSupplier keepWaiting = () -> !nodeRuns() && withinLimit();
+    while (home.isEmpty() && keepWaiting.getAsBoolean()) {
+      home = Home.await(folder, ids, keepWaiting);
     }
     if (home.isPresent()) {
       return new Found.Own(home.get());
@@ -92,27 +92,27 @@ final class HomeOpener {
   /// next check therefore belongs to a running node, even if its process appears to be gone.
   private boolean nodeRuns() {
     Optional<RunningNode> found = RunningNode.find(folder);
-    if (found.isPresent() && (found.get().alive() || found.get().equals(seen))) {
+    if (found.isPresent() && (found.get().alive() || found.get().equals(previouslySeenNode))) {
       running = found.get();
       return true;
     }
-    seen = found.orElse(null);
+    previouslySeenNode = found.orElse(null);
     return false;
   }
 
   private boolean withinLimit() {
-    waiting.stop().check();
+    lockTimeout.stop().check();
     Duration waited = Duration.ofNanos(clock.nanoTime() - begunNanos);
-    if (waited.compareTo(waiting.limit()) >= 0 && seen == null) {
+    if (waited.compareTo(lockTimeout.limit()) >= 0 && previouslySeenNode == null) {
       return false;
     }
-    if (!told && waited.compareTo(TOLD_AFTER) >= 0) {
-      told = true;
-      waiting
+    if (!waitAnnounced && waited.compareTo(ANNOUNCE_WAIT_AFTER) >= 0) {
+      waitAnnounced = true;
+      lockTimeout
           .told()
           .accept(
               "home %s: it is in use by %s: waiting up to %s"
-                  .formatted(folder, holder(), shown(waiting.limit())));
+                  .formatted(folder, holder(), shown(lockTimeout.limit())));
     }
     return true;
   }
@@ -122,15 +122,15 @@ final class HomeOpener {
   }
 
   private MillraceException inUse() {
-    boolean patient = !waiting.limit().isZero();
+    boolean hasWaited = !lockTimeout.limit().isZero();
     return new MillraceException(
         ErrorCode.HOME_IN_USE,
         "home %s: it is in use by %s%s: wait for it (%s--wait), or run 'millrace up' so that commands can run at the same time"
             .formatted(
                 folder,
                 holder(),
-                patient ? " after " + shown(waiting.limit()) : "",
-                patient ? "longer with " : ""));
+                hasWaited ? " after " + shown(lockTimeout.limit()) : "",
+                hasWaited ? "longer with " : ""));
   }
 
   static MillraceException inUse(Path folder, RunningNode node) {

@@ -89,10 +89,10 @@ record JobResumeState(Map<String, String> jars, Map<JobId, Entry> jobs) {
 
   /// Returns the ledger to save at a clean shutdown.
   ///
-  /// @param left the unfinished jobs
-  JobResumeState afterNormalStop(Collection<JobId> left) {
+  /// @param unfinishedJobs the unfinished jobs
+  JobResumeState afterNormalStop(Collection<JobId> unfinishedJobs) {
     Map<JobId, Entry> resting = new TreeMap<>();
-    for (JobId job : left) {
+    for (JobId job : unfinishedJobs) {
       Entry entry = jobs.getOrDefault(job, new Entry(true, 0, 0));
       resting.put(job, new Entry(true, entry.tasks, entry.ends));
     }
@@ -110,7 +110,7 @@ record JobResumeState(Map<String, String> jars, Map<JobId, Entry> jobs) {
   /// have written an entry.
   ///
   /// @param tasks the current number of recorded tasks
-  int abnormalEnds(JobId job, int tasks) {
+  int crashCount(JobId job, int tasks) {
     Entry entry = jobs.get(job);
     if (entry == null) {
       return 1;

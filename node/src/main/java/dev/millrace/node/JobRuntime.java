@@ -57,22 +57,22 @@ final class JobRuntime implements AutoCloseable {
   private final Plugins plugins;
   private final EncryptedScratch scratch;
   private final BubblewrapSandbox sandbox;
-  private final DowngradeGuard guarded;
+  private final DowngradeGuard guardedSandbox;
   private final Views views;
-  private final WaitingProcesses waiting;
-  private final ShippedFiles shipped;
+  private final WaitingProcesses waitingProcesses;
+  private final ShippedFiles shippedFiles;
   private final Environments environments;
   private final Closer maintenance = new Closer();
   private volatile Supplier<List<TaskStatus>> tasks = List::of;
 
   /// Tests whether a file version is still in the store, so that local copies of deleted versions
   /// can be removed. Until a worker has started, there are no cached copies to check.
-  private volatile Predicate<ObjectRef> stored = _ -> false;
+  private volatile Predicate<ObjectRef> isStored = _ -> false;
 
   /// Decides at shutdown whether a cached environment image is kept for the next start, by testing
   /// whether its version is still stored. A cluster's worker can't wait for the leader while it
   /// stops, so it keeps every image and relies on the periodic check after the next start.
-  private volatile Predicate<ObjectRef> storedAtStop = _ -> true;
+  private volatile Predicate<ObjectRef> isStoredAtShutdown = _ -> true;
 
   JobRuntime(Home home, NodeConfig config, IdSource ids, Clock clock) {
     this.home = home;
@@ -80,21 +80,25 @@ final class JobRuntime implements AutoCloseable {
     this.clock = clock;
     this.slots = Slots.ofThisProcess().configured(config.slots());
     this.capacity = config.capacity();
-    List<Path> secret = new ArrayList<>(config.disks());
-    secret.add(home.folder());
-    config.web().certificate().ifPresent(files -> secret.add(files.key()));
+    List<Path> secretPaths = new ArrayList<>(config.disks());
+    secretPaths.add(home.folder());
+    config.web().certificate().ifPresent(files -> secretPaths.add(files.key()));
     this.scratch = new EncryptedScratch(scratchDisk(home, config), clock);
     this.sandbox =
         new BubblewrapSandbox(
-            home.sandbox(), clock, new SharedFolders(config.sandboxFolders(), secret), scratch);
-    this.guarded = new DowngradeGuard(sandbox, home.folder().resolve("sandbox-level"));
+            home.sandbox(),
+            clock,
+            new SharedFolders(config.sandboxFolders(), secretPaths),
+            scratch);
+    this.guardedSandbox = new DowngradeGuard(sandbox, home.folder().resolve("sandbox-level"));
     this.views = new Views(sandbox, new FuseMountFailure(home)::save);
-    this.waiting = new WaitingProcesses(sandbox, views);
+    this.waitingProcesses = new WaitingProcesses(sandbox, views);
     if (sandbox.removeRemains()) {
       views.removeRemains();
     }
-    this.shipped = new ShippedFiles(home.folder().resolve("programs"), ShippedFiles.MAX_IDLE_BYTES);
-    shipped.clear();
+    this.shippedFiles =
+        new ShippedFiles(home.folder().resolve("programs"), ShippedFiles.MAX_IDLE_BYTES);
+    shippedFiles.clear();
     this.environments =
         new Environments(
             sandbox,
@@ -117,17 +121,17 @@ final class JobRuntime implements AutoCloseable {
         duties.start(
             Duty.WORKER_COPIES,
             () -> {
-              waiting.removeIdle();
+              waitingProcesses.removeIdle();
               views.removeIdle();
-              shipped.removeIdle();
+              shippedFiles.removeIdle();
               sandbox.removeOrphans();
-              environments.removeUnneeded(stored);
+              environments.removeUnneeded(isStored);
             }));
   }
 
   /// Makes each later query leave a started SQL engine ready for the next query.
   void keepEnginesWaiting() {
-    waiting.enable();
+    waitingProcesses.enable();
   }
 
   int slots() {
@@ -143,7 +147,7 @@ final class JobRuntime implements AutoCloseable {
   /// sandbox.
   NodeCapabilities capabilities() {
     return new NodeCapabilities(
-        plugins.instructions(), () -> sandbox.lastReport().map(guarded::checked));
+        plugins.instructions(), () -> sandbox.lastReport().map(guardedSandbox::checked));
   }
 
   /// Lets this node's worker report the machine's capabilities and free disk space to the
@@ -170,14 +174,14 @@ final class JobRuntime implements AutoCloseable {
 
   /// Tests the sandbox again and returns the report that `doctor` shows.
   SandboxReport checkup() {
-    SandboxReport report = guarded.checked(sandbox.retest());
+    SandboxReport report = guardedSandbox.checked(sandbox.retest());
     return new SandboxReport(
         report.level(),
         Stream.concat(report.properties().stream(), Stream.of(views.test())).toList());
   }
 
   DowngradeGuard guardedSandbox() {
-    return guarded;
+    return guardedSandbox;
   }
 
   /// The balancer of a standalone node.
@@ -191,7 +195,7 @@ final class JobRuntime implements AutoCloseable {
   /// @param closer stops the balancer and the worker when it is closed
   Local start(Catalog catalog, ContentStore content, Closer closer) {
     var data = new CatalogTaskData.Source(catalog, content, ids);
-    storedAtStop = data::isStored;
+    isStoredAtShutdown = data::isStored;
     LocalPrograms programs = programs();
     LocalWorker worker = closer.add(worker(data, programs));
     var workers = new LocalWorkers();
@@ -209,7 +213,7 @@ final class JobRuntime implements AutoCloseable {
   }
 
   private LocalWorker worker(TaskData.Source data, LocalPrograms programs) {
-    stored = data::isStored;
+    isStored = data::isStored;
     var worker =
         new LocalWorker(
             data,
@@ -228,7 +232,8 @@ final class JobRuntime implements AutoCloseable {
   }
 
   private LocalPrograms programs(Instructions instructions) {
-    return new LocalPrograms(instructions, guarded, shipped, views, environments, waiting)
+    return new LocalPrograms(
+            instructions, guardedSandbox, shippedFiles, views, environments, waitingProcesses)
         .withSteps(scratch);
   }
 
@@ -243,10 +248,10 @@ final class JobRuntime implements AutoCloseable {
     try (plugins;
         sandbox;
         views;
-        waiting) {
+        waitingProcesses) {
       maintenance.close();
-      environments.keepImages(storedAtStop);
-      shipped.clear();
+      environments.keepImages(isStoredAtShutdown);
+      shippedFiles.clear();
     }
   }
 }

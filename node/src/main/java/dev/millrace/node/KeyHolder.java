@@ -117,16 +117,16 @@ final class KeyHolder {
   /// Creates the server that gives workers the encryption keys for their jobs, for one term of this
   /// node as leader.
   ///
-  /// @param primary throws unless the given node is the primary balancer (the active job scheduler)
-  ///   with the given epoch
-  JobKeyServer jobKeyServer(LeadershipTerm term, ObjLongConsumer<NodeId> primary) {
+  /// @param requirePrimaryBalancer throws unless the given node is the primary balancer (the active
+  ///   job scheduler) with the given epoch
+  JobKeyServer jobKeyServer(LeadershipTerm term, ObjLongConsumer<NodeId> requirePrimaryBalancer) {
     var secrets =
         new JobKeyServer.Secrets(
             keys, network.membership().sessionListener()::cipher, context.random());
     return new JobKeyServer(
         term.catalog(),
         secrets,
-        primary,
+        requirePrimaryBalancer,
         content.transfers(),
         network.procedures(),
         context.ids(),
@@ -141,7 +141,7 @@ final class KeyHolder {
     }
     AnyNodeChunks chunks = new AnyNodeChunks(network.membership(), network.peers());
     Catalog volumes = new DiskCatalog(chunks.node());
-    var lost =
+    var oldContent =
         new EncryptedContentStore(
             volumes,
             _ -> chunks,
@@ -150,13 +150,13 @@ final class KeyHolder {
             context.ids(),
             context.clock(),
             storage.contentPool());
-    new LostFiles(lost, new LocalFiles(catalog, content, leases, context.ids(), _ -> {}))
+    new LostFiles(oldContent, new LocalFiles(catalog, content, leases, context.ids(), _ -> {}))
         .store(version, bucket);
   }
 
   /// Returns the components with which the leader erases files, using the catalog of its term.
-  EraseParts eraseParts(Catalog own) {
-    return new EraseParts(own, content, keys, context.ids(), context.clock());
+  EraseParts eraseParts(Catalog termCatalog) {
+    return new EraseParts(termCatalog, content, keys, context.ids(), context.clock());
   }
 
   RemoteCatalog catalog() {

@@ -33,16 +33,16 @@ final class KeyRotationTask {
   /// Rotates the key in two passes, because a version can be moved to a name that the first pass
   /// has already visited.
   KeyRotation run() {
-    int number = newKey.getAsInt();
-    return new KeyRotation(number, pass(number) + pass(number));
+    int keyNumber = newKey.getAsInt();
+    return new KeyRotation(keyNumber, rewrapAll(keyNumber) + rewrapAll(keyNumber));
   }
 
-  private long pass(int number) {
+  private long rewrapAll(int keyNumber) {
     long rewrapped = 0;
     Optional<ObjectRef> after = Optional.empty();
     while (true) {
       Page<StoredVersion> page =
-          catalog.query(new CatalogQuery.VersionsToRewrap(number, after, Limits.PAGE_ENTRIES));
+          catalog.query(new CatalogQuery.VersionsToRewrap(keyNumber, after, Limits.PAGE_ENTRIES));
       List<Rewrap> rows = new ArrayList<>();
       for (StoredVersion version : page.entries()) {
         rows.add(

@@ -85,8 +85,8 @@ final class MachineHealth implements AutoCloseable {
   /// Makes the ledger take overdue scrubs (integrity checks) into account. After a restart, the
   /// scrubber wants to reread every damaged volume. Such a volume doesn't count as overdue if its
   /// damage was saved before the restart.
-  void follow(Scrubber scrubber) {
-    overdue = volume -> scrubber.isOverdue(volume) && !losses.remembers(volume);
+  void trackOverdueScrubs(Scrubber scrubber) {
+    overdue = volume -> scrubber.isOverdue(volume) && !losses.hasSavedDamage(volume);
   }
 
   LedgerReport report(boolean current) {
@@ -106,7 +106,7 @@ final class MachineHealth implements AutoCloseable {
   /// Returns a function that computes the active alerts, given the alerts that were already sent.
   UnaryOperator<Map<String, String>> alerts(Supplier<List<NodeInfo>> nodes) {
     return store.alerts(
-        told -> AlertRules.ofMachine(nodes.get(), report(false).redundancy(), told));
+        alreadySent -> AlertRules.ofMachine(nodes.get(), report(false).redundancy(), alreadySent));
   }
 
   /// Keeps the ledger of a running node up to date, until the result is closed.

@@ -13,7 +13,7 @@ public final class Main {
   public static void main(String[] args) {
     String owner = System.getenv(ParentWatchdog.OWNER);
     if (owner != null) {
-      ParentWatchdog.hold(Long.parseLong(owner));
+      ParentWatchdog.watchOwner(Long.parseLong(owner));
     }
     int status = run(args);
     // Everything is already flushed and closed. Use halt, because System.exit would first search

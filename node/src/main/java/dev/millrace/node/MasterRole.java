@@ -146,7 +146,7 @@ final class MasterRole implements AutoCloseable {
             serveBackups(),
             AlertProbe.serve(network.procedures(), context.home().node(), alerts::current),
             context.duties().startOnCatalogChange(Duty.ALERT_SETTINGS, this::copyAlertSettings),
-            context.duties().startOnCatalogChange(Duty.HOME_FORMAT, this::noteFormat),
+            context.duties().startOnCatalogChange(Duty.HOME_FORMAT, this::raiseHomeFormat),
             context.duties().start(Duty.HOME_TIME, context.clock().homeTime()::save),
             context.duties().start(Duty.LOST_FILES, () -> raft.recoverLost(holder::storeAgain)));
     raft.start(this::lead);
@@ -187,7 +187,7 @@ final class MasterRole implements AutoCloseable {
   /// upgrade is finished, each master uses only its own settings.
   private void copyAlertSettings() {
     if (raft.storedFormat() >= FeatureFormat.RELEASE_07) {
-      alerts.copyFile(
+      alerts.copyConfiguredSettings(
           node ->
               network.membership().map().with(Role.MASTER).stream()
                   .anyMatch(master -> master.id().toString().equals(node)),
@@ -196,19 +196,19 @@ final class MasterRole implements AutoCloseable {
     }
   }
 
-  private void noteFormat() {
+  private void raiseHomeFormat() {
     context.home().raiseFormat(raft.storedFormat());
   }
 
   /// Starts everything that only the leader runs, when this master begins a term as leader. Closing
   /// the result stops it all again.
-  private Registration lead(LeadershipTerm begun) {
+  private Registration lead(LeadershipTerm newTerm) {
     Closer parts = new Closer();
     try {
       // Tasks that use the disk are stopped last, so that a hung disk can't keep the other tasks
       // running after the term.
       Closer diskUsers = parts.add(new Closer());
-      CountedTerm term = new CountedTerm(begun, new CountedCatalog(begun.catalog()));
+      CountedTerm term = new CountedTerm(newTerm, new CountedCatalog(newTerm.catalog()));
       Duties duties = context.duties().over(term.catalog());
       context.ids().startAfter(raft.lastId());
       HomeTime time = context.clock().homeTime();
@@ -219,7 +219,7 @@ final class MasterRole implements AutoCloseable {
       parts.add(reports.start(duties));
       var store =
           new StoreHealth(
-              begun.catalog(),
+              newTerm.catalog(),
               holder.masterKeys(),
               search,
               () -> reports.lastHeard(duties),
@@ -228,7 +228,7 @@ final class MasterRole implements AutoCloseable {
               context.clock());
       health = store;
       LeaderAdmin admin =
-          keepCluster(
+          startControllers(
               term,
               copier,
               () ->
@@ -237,7 +237,7 @@ final class MasterRole implements AutoCloseable {
                       .toList(),
               parts);
       diskUsers.add(
-          NodeMaintenance.keepCatalog(
+          NodeMaintenance.startCatalogMaintenance(
               term.catalog(),
               holder.eraseParts(term.catalog()).content(),
               copier,
@@ -252,10 +252,10 @@ final class MasterRole implements AutoCloseable {
 
       parts.add(
           AlertNotifier.start(
-              begun.catalog(),
+              newTerm.catalog(),
               alerts::current,
               store.alerts(told -> AlertRules.ofCluster(admin.status().orElseThrow(), told)),
-              channels -> FindingAlerts.of(begun.catalog(), channels),
+              channels -> FindingAlerts.of(newTerm.catalog(), channels),
               duties));
       var masters = new ClusterBackupMasters(network.membership(), network.peers());
       parts.add(
@@ -272,7 +272,7 @@ final class MasterRole implements AutoCloseable {
 
   /// Starts the leader's controllers and background tasks for members, keys, volumes, monitors and
   /// balancers.
-  private LeaderAdmin keepCluster(
+  private LeaderAdmin startControllers(
       LeadershipTerm term,
       CatalogCopier copier,
       Supplier<List<Problem>> moreProblems,
@@ -336,7 +336,7 @@ final class MasterRole implements AutoCloseable {
             term.catalog(),
             holder.content(),
             context.config().cluster().repairBytesPerSecond(),
-            volumes::hasUsers,
+            volumes::isAnyNodeBusy,
             context.clock(),
             old -> {
               copier.expedite();
@@ -383,7 +383,7 @@ final class MasterRole implements AutoCloseable {
     try (served;
         raft) {
       maintenance.close();
-      noteFormat();
+      raiseHomeFormat();
     }
   }
 }

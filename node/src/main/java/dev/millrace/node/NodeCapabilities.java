@@ -61,19 +61,21 @@ final class NodeCapabilities implements Supplier<Equipment> {
 
   @Override
   public Equipment get() {
-    Map<String, Boolean> holds = new HashMap<>();
+    Map<String, Boolean> sandboxProperties = new HashMap<>();
     lastReport
         .get()
         .ifPresent(report -> {
-          report.properties().forEach(property -> holds.put(property.name(), property.holds()));
-          holds.put(Equipment.COMPLETE, false);
-          holds.put(Equipment.entryOf(report.level()), report.complete());
+          report
+              .properties()
+              .forEach(property -> sandboxProperties.put(property.name(), property.holds()));
+          sandboxProperties.put(Equipment.COMPLETE, false);
+          sandboxProperties.put(Equipment.entryOf(report.level()), report.complete());
           if (report.level().hasNamespaces()) {
-            holds.put(Equipment.entryOfImages(Environments.ARCHITECTURE), true);
+            sandboxProperties.put(Equipment.entryOfImages(Environments.ARCHITECTURE), true);
           } else {
-            holds.put(Equipment.RELOCATION, true);
+            sandboxProperties.put(Equipment.RELOCATION, true);
           }
         });
-    return new Equipment(cores, memoryBytes, programs, holds);
+    return new Equipment(cores, memoryBytes, programs, sandboxProperties);
   }
 }

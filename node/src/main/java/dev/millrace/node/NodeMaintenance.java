@@ -115,7 +115,7 @@ final class NodeMaintenance {
             parts.disks(),
             duties));
     threads.add(
-        keepCatalog(
+        startCatalogMaintenance(
             parts.catalog(), parts.content(), parts.copier(), parts.time(), config, ids, duties));
     threads.add(duties.start(Duty.ERASURES, erasures()::step));
     return threads;
@@ -133,7 +133,7 @@ final class NodeMaintenance {
 
   /// Starts the background tasks that copy the catalog and delete expired data. In a cluster, the
   /// leader runs them.
-  static Registration keepCatalog(
+  static Registration startCatalogMaintenance(
       Catalog catalog,
       ContentStore content,
       CatalogCopier copier,
@@ -154,8 +154,8 @@ final class NodeMaintenance {
         duties.start(
             Duty.RETENTION,
             () -> {
-              new ShippedFolders(catalog, content).note();
-              retain(catalog, time, config, ids);
+              new ShippedFolders(catalog, content).storeMissingRecords();
+              applyRetention(catalog, time, config, ids);
             }));
   }
 
@@ -173,7 +173,8 @@ final class NodeMaintenance {
     return new Expiry(catalog, time, ids, period, inUse).step();
   }
 
-  private static void retain(Catalog catalog, HomeTime time, NodeConfig config, IdSource ids) {
+  private static void applyRetention(
+      Catalog catalog, HomeTime time, NodeConfig config, IdSource ids) {
 
     var cleanup = new JobCleanup(catalog, time, config.keepResults());
 
@@ -185,11 +186,11 @@ final class NodeMaintenance {
   /// Runs the final round of maintenance at shutdown, and retries tasks that failed earlier. The
   /// catalog is first closed to writers. Garbage can then be freed immediately, because no version
   /// will ever refer to a chunk that the catalog doesn't know.
-  void lastRound(SoleWriter proof) {
+  void lastRound(SoleWriter soleWriter) {
 
     try {
       finishWrites();
-      finishRound(proof, parts.own());
+      finishRound(soleWriter, parts.own());
     } catch (MillraceException e) {
       // The home's time file can't be saved. The next round does the remaining work.
       LOG.warn("event=last-round-failed reason=\"{}\"", e.getMessage());
@@ -202,31 +203,40 @@ final class NodeMaintenance {
   private void finishWrites() {
     try {
       if (duties.runOnce(Duty.ERASURES, erasures()::step) && parts.time().dailyIsDue()) {
-        duties.runOnce(Duty.ERASURES, new ShippedFolders(parts.catalog(), parts.content())::note);
+        duties.runOnce(
+            Duty.ERASURES,
+            new ShippedFolders(parts.catalog(), parts.content())::storeMissingRecords);
       }
     } finally {
       parts.catalog().shut();
     }
   }
 
-  private void finishRound(SoleWriter proof, Catalog own) {
+  private void finishRound(SoleWriter soleWriter, Catalog directCatalog) {
     boolean daily = parts.time().dailyIsDue();
     boolean changed = daily || parts.catalog().changes() > 0;
     runIf(
-        daily, Duty.JOB_INDEX, new JobCleanup(own, parts.time(), config.keepResults())::indexJobs);
-    boolean retained = runIf(daily, Duty.RETENTION, () -> retain(own, parts.time(), config, ids));
+        daily,
+        Duty.JOB_INDEX,
+        new JobCleanup(directCatalog, parts.time(), config.keepResults())::indexJobs);
+    boolean retained =
+        runIf(
+            daily, Duty.RETENTION, () -> applyRetention(directCatalog, parts.time(), config, ids));
     boolean swept =
         runIf(
             daily,
             Duty.ORPHANS,
-            () -> OrphanSweep.atFirstSight(proof, parts.disks(), own, clock).round());
+            () ->
+                OrphanSweep.atFirstSight(soleWriter, parts.disks(), directCatalog, clock).round());
     if (daily && retained && swept) {
       parts.time().noteDaily();
     }
     runIf(
         changed,
         Duty.MACHINE_GARBAGE,
-        () -> GarbageCollector.withoutGrace(proof, own, parts.nodes(), clock).round());
+        () ->
+            GarbageCollector.withoutGrace(soleWriter, directCatalog, parts.nodes(), clock)
+                .collect());
     runIf(changed, Duty.CATALOG_COPY, parts.copier()::step);
   }
 

@@ -37,7 +37,7 @@ record NodeProbes(
         new NetworkLinkProbe(
             network.membership(),
             network.peers(),
-            storage.routes()::busy,
+            storage.routes()::activeRequestCount,
             TrafficCounter.ofLink(context.listeners().addresses().host())::read,
             context.clock());
     closer.add(line.serve(network.procedures()));

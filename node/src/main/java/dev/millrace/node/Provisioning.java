@@ -34,27 +34,28 @@ record Provisioning(StartVariables wanted, Terminal terminal) {
   void apply(FrontendService service) {
     Millrace store = service.as(Caller.HOME);
     if (!wanted.ignored().isEmpty()) {
-      say(
+      print(
           "Ignored: "
               + wanted.ignored().stream().map(Text::printable).collect(Collectors.joining(", ")));
     }
     wanted.root().ifPresent(key -> attempt(key.variables(), () -> setRoot(service, key)));
     var buckets =
-        new DefaultBuckets(store, service.s3(), wanted.inPlaceOfMinio().isPresent(), this::say);
+        new DefaultBuckets(store, service.s3(), wanted.inPlaceOfMinio().isPresent(), this::print);
     wanted.buckets().forEach(it -> attempt("MILLRACE_DEFAULT_BUCKETS", () -> buckets.make(it)));
     wanted
         .inPlaceOfMinio()
         .ifPresent(folder -> {
           var folders = new FolderBuckets(folder, buckets);
-          Runnable search = () -> attempt(folder.toString(), folders::makeNew);
-          search.run();
-          service.s3FindsBucketsWith(search);
+          Runnable createBucketsForNewFolders =
+              () -> attempt(folder.toString(), folders::createForNewFolders);
+          createBucketsForNewFolders.run();
+          service.s3FindsBucketsWith(createBucketsForNewFolders);
         });
     for (SetEventTarget webhook : wanted.webhooks()) {
       attempt(
           "MINIO_NOTIFY_WEBHOOK_ENDPOINT",
           () ->
-              say(
+              print(
                   "Buckets can send their events to "
                       + store.call(EventOperations.SET_TARGET, webhook).arn()));
     }
@@ -64,31 +65,31 @@ record Provisioning(StartVariables wanted, Terminal terminal) {
     if (key.origin() == Origin.ACCESS_KEY
         && wanted.inPlaceOfMinio().isEmpty()
         && !service.mayBecomeRoot(key.accessKey(), key.secretKey())) {
-      say(
+      print(
           "Ignored: %s, which may be an application's key: set MILLRACE_ROOT_USER and MILLRACE_ROOT_PASSWORD to create an administrator's key"
               .formatted(key.variables()));
       return;
     }
-    boolean known = key.origin() == Origin.MINIO_DEFAULT;
-    if (known && !service.mayBecomeRoot(key.accessKey(), key.secretKey())) {
-      say(
+    boolean isMinioDefaultKey = key.origin() == Origin.MINIO_DEFAULT;
+    if (isMinioDefaultKey && !service.mayBecomeRoot(key.accessKey(), key.secretKey())) {
+      print(
           "MINIO_ROOT_USER is not set: the store keeps its existing keys, and MinIO's default key was not added");
       return;
     }
     List<AccessKey> before = keys(service);
-    User root = service.setRoot(key.accessKey(), key.secretKey(), !known);
-    sayEnded(before, keys(service));
-    say(
+    User root = service.setRoot(key.accessKey(), key.secretKey(), !isMinioDefaultKey);
+    reportRevokedKeys(before, keys(service));
+    print(
         "The administrator '%s' has the S3 key from %s%s"
             .formatted(
                 root.name(),
                 key.variables(),
                 root.active() ? "" : ", but is disabled: see 'millrace users enable'"));
-    if (known) {
-      say(
+    if (isMinioDefaultKey) {
+      print(
           "That key is publicly known, and can't be used to sign in to the console: set MINIO_ROOT_USER and MINIO_ROOT_PASSWORD");
     } else if (key.secretKey().equals(StartVariables.DEFAULT_KEY)) {
-      say(
+      print(
           "That secret is publicly known, and administrators can run programs on this machine: choose a different one");
     }
   }
@@ -99,7 +100,7 @@ record Provisioning(StartVariables wanted, Terminal terminal) {
 
   /// Prints which earlier keys were revoked and which still work, for each user who lost an access
   /// key when the root key changed.
-  private void sayEnded(List<AccessKey> before, List<AccessKey> after) {
+  private void reportRevokedKeys(List<AccessKey> before, List<AccessKey> after) {
     Set<AccessKey> valid = Set.copyOf(after);
     Set<String> users =
         before.stream()
@@ -108,7 +109,7 @@ record Provisioning(StartVariables wanted, Terminal terminal) {
             .collect(Collectors.toSet());
     for (AccessKey key : before) {
       if (users.contains(key.user())) {
-        say(
+        print(
             "The root key has changed, and the earlier key '%s' %s"
                 .formatted(
                     key.accessKey(),
@@ -119,7 +120,7 @@ record Provisioning(StartVariables wanted, Terminal terminal) {
     }
   }
 
-  private void say(String line) {
+  private void print(String line) {
     UpService.say(terminal, line);
   }
 
@@ -130,7 +131,7 @@ record Provisioning(StartVariables wanted, Terminal terminal) {
       if (e.code() != ErrorCode.UNSUPPORTED && e.code().kind() != ErrorCode.Kind.EXHAUSTED) {
         throw new MillraceException(e.code(), variables + ": " + e.getMessage(), e);
       }
-      say(variables + ": not applied at this start: " + e.getMessage());
+      print(variables + ": not applied at this start: " + e.getMessage());
     }
   }
 }

@@ -45,7 +45,7 @@ final class RecoverySession implements AutoCloseable {
   private final RecoveryParts parts;
 
   /// The note that tells the user which parts of the previous state are kept.
-  private final String kept;
+  private final String keptStateNote;
 
   private RecoverySession(Home home, Clock clock) {
     SecureRandom random = new SecureRandom();
@@ -54,7 +54,7 @@ final class RecoverySession implements AutoCloseable {
     home.requireAlone();
     this.home = home;
     this.time = new HomeTime(home, clock);
-    this.kept =
+    this.keptStateNote =
         (Files.exists(home.catalog())
                 ? "the replaced catalog is kept (use 'millrace catalog undo' to return to it); "
                 : "")
@@ -94,13 +94,13 @@ final class RecoverySession implements AutoCloseable {
   /// the `newest` catalog if there is one, and otherwise suspends access in the restored catalog.
   private static Optional<String> keepRevocations(Catalog next, Optional<Catalog> newest) {
     var access = new RestoredAccess(next, StoredKinds.all());
-    return newest.isPresent() ? access.takeFrom(newest.get()) : access.suspend();
+    return newest.isPresent() ? access.copyAccessFrom(newest.get()) : access.suspend();
   }
 
   /// Starts a session on an open home. Closing the session closes the home.
   ///
   /// @throws dev.millrace.base.MillraceException KEY_MISSING, CONFIGURATION
-  static RecoverySession over(Home home, Clock clock) {
+  static RecoverySession open(Home home, Clock clock) {
     boolean done = false;
     try {
       RecoverySession session = new RecoverySession(home, clock);
@@ -116,8 +116,8 @@ final class RecoverySession implements AutoCloseable {
   CatalogReport restore(Optional<Instant> upTo) {
     CatalogRecovery.Restored restored = new CatalogRecovery(parts, 0, () -> {}).restore(upTo);
     List<String> notes = notes(restored);
-    notes.add(kept);
-    replaced();
+    notes.add(keptStateNote);
+    afterCatalogReplaced();
     return new CatalogReport(
         figures(restored),
         notes,
@@ -160,8 +160,8 @@ final class RecoverySession implements AutoCloseable {
             notes.add(
                 "the replaced catalog had these, and the new one lacks them: "
                     + CatalogFromChunks.describe(left)));
-    notes.add(kept);
-    replaced();
+    notes.add(keptStateNote);
+    afterCatalogReplaced();
     return new CatalogReport(
         List.of(
             new Figure("buckets", rebuilt.buckets()),
@@ -174,13 +174,13 @@ final class RecoverySession implements AutoCloseable {
 
   CatalogReport undo(Optional<String> replaced) {
     CatalogRollback.Result result = new CatalogRollback(parts, time).putBack(replaced);
-    replaced();
+    afterCatalogReplaced();
     return new CatalogReport(
         List.of(
             new Figure("versions", result.versions()),
             new Figure("without bytes", result.withoutBytes())),
         Stream.concat(
-                Stream.of(result.name() + " is the current catalog again", kept),
+                Stream.of(result.name() + " is the current catalog again", keptStateNote),
                 result.access().stream())
             .toList(),
         result.withoutBytes() == 0
@@ -190,7 +190,7 @@ final class RecoverySession implements AutoCloseable {
                     .formatted(result.name(), result.withoutBytes())));
   }
 
-  private void replaced() {
+  private void afterCatalogReplaced() {
     home.raiseFormat(CatalogFolder.FORMAT);
     time.noteDaily();
   }

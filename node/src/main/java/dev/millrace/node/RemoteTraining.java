@@ -25,24 +25,25 @@ public final class RemoteTraining {
 
   /// Exits with the status of the first command that fails, or 0.
   public static void main(String[] args) throws IOException {
-    Path node = Path.of(Objects.requireNonNull(System.getenv("MILLRACE_HOME")));
-    URI address = RunningNode.find(node).orElseThrow().address();
-    Path certificate = node.resolve("tls/certificate.pem");
+    Path nodeHome = Path.of(Objects.requireNonNull(System.getenv("MILLRACE_HOME")));
+    URI address = RunningNode.find(nodeHome).orElseThrow().address();
+    Path certificate = nodeHome.resolve("tls/certificate.pem");
 
-    Path loggedIn = node.resolveSibling("logged-in");
-    HomeFiles.makePrivateFolder(loggedIn);
+    Path loggedInHome = nodeHome.resolveSibling("logged-in");
+    HomeFiles.makePrivateFolder(loggedInHome);
     URI server = Login.server("https://" + address.getAuthority());
-    new KnownServers(loggedIn)
+    new KnownServers(loggedInHome)
         .put(server, Optional.of(Fingerprint.of(Pem.certificates(certificate).getFirst())));
-    new Login(server, "", BearerToken.read(RunningNode.tokenFile(node))).save(loggedIn);
+    new Login(server, "", BearerToken.read(RunningNode.tokenFile(nodeHome))).save(loggedInHome);
 
-    Path listing = node.resolveSibling("with-gateways");
-    HomeFiles.makePrivateFolder(listing);
-    GatewayList.write(listing, List.of(address));
-    Files.copy(certificate, listing.resolve(GatewayList.AUTHORITY));
-    Files.copy(RunningNode.tokenFile(node), RunningNode.tokenFile(listing));
+    Path gatewayListHome = nodeHome.resolveSibling("with-gateways");
+    HomeFiles.makePrivateFolder(gatewayListHome);
+    GatewayList.write(gatewayListHome, List.of(address));
+    Files.copy(certificate, gatewayListHome.resolve(GatewayList.AUTHORITY));
+    Files.copy(RunningNode.tokenFile(nodeHome), RunningNode.tokenFile(gatewayListHome));
 
-    int status = Training.run(args[0], "--home=" + loggedIn);
-    System.exit(status == 0 ? Main.run("stat", "training/sample", "--home=" + listing) : status);
+    int status = Training.run(args[0], "--home=" + loggedInHome);
+    System.exit(
+        status == 0 ? Main.run("stat", "training/sample", "--home=" + gatewayListHome) : status);
   }
 }

@@ -96,8 +96,8 @@ final class ResourceListing {
   }
 
   private static int availableSlots(NodeStatus node) {
-    boolean works =
+    boolean isAvailableWorker =
         node.member().roles().contains(Role.WORKER) && node.member().liveness() != Liveness.LOST;
-    return works ? node.usage().slots() : 0;
+    return isAvailableWorker ? node.usage().slots() : 0;
   }
 }

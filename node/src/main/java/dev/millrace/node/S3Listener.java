@@ -29,7 +29,7 @@ final class S3Listener implements AutoCloseable {
   private final FrontendService service;
   private volatile URI url;
   private final int usualPort;
-  private final boolean moved;
+  private final boolean usualPortTaken;
 
   /// @param usualPort the port to try first if `s3.port` is not set
   /// @param responded called for each response; see [S3Server.Monitoring]
@@ -41,7 +41,7 @@ final class S3Listener implements AutoCloseable {
       int usualPort,
       ObjIntConsumer<String> responded) {
     var check = new AvailabilityCheck(service.as(Caller.HOME), Clock.system());
-    var monitoring = new S3Server.Monitoring(probe -> passes(probe, check), responded);
+    var monitoring = new S3Server.Monitoring(probe -> passesHealthProbe(probe, check), responded);
     this.binding = binding;
     this.service = service;
     this.usualPort = usualPort;
@@ -56,10 +56,10 @@ final class S3Listener implements AutoCloseable {
       started = start(binding, 0, certificates, service, monitoring);
     }
     this.server = started;
-    this.moved = port.isEmpty() && server.port() != usualPort;
+    this.usualPortTaken = port.isEmpty() && server.port() != usualPort;
     this.url = binding.web().s3Url(binding.advertised(), server.port());
-    service.s3IsAt(url);
-    LOG.info("event=s3-up endpoint={} usual-port-taken={}", url, moved);
+    service.setS3Endpoint(url);
+    LOG.info("event=s3-up endpoint={} usual-port-taken={}", url, usualPortTaken);
   }
 
   private static S3Server start(
@@ -70,7 +70,7 @@ final class S3Listener implements AutoCloseable {
       S3Server.Monitoring monitoring) {
     var site = binding.web().site();
     S3Config s3 = binding.web().s3();
-    List<String> own =
+    List<String> ownHostNames =
         Stream.of(
                 site.names().stream(),
                 binding.web().s3().url().map(URI::getHost).stream(),
@@ -80,9 +80,9 @@ final class S3Listener implements AutoCloseable {
             .toList();
     List<String> domains =
         s3.domains().stream()
-            .flatMap(name -> name.equals(S3Config.AUTO) ? own.stream() : Stream.of(name))
+            .flatMap(name -> name.equals(S3Config.AUTO) ? ownHostNames.stream() : Stream.of(name))
             .toList();
-    service.s3Speaks(s3.dialect());
+    service.setS3Dialect(s3.dialect());
     return S3Server.start(
         new S3Server.Config(
             binding.s3Bind(),
@@ -97,7 +97,7 @@ final class S3Listener implements AutoCloseable {
         monitoring);
   }
 
-  private static boolean passes(HealthProbe probe, AvailabilityCheck check) {
+  private static boolean passesHealthProbe(HealthProbe probe, AvailabilityCheck check) {
     return switch (probe) {
       case LIVE -> true;
       case READY -> check.current().atLeast(Availability.CATALOG);
@@ -114,7 +114,7 @@ final class S3Listener implements AutoCloseable {
     if (binding.web().s3().host().isEmpty()) {
       server.listenOnNetwork(address.isPresent());
       url = binding.web().s3Url(address.orElse(binding.advertised()), server.port());
-      service.s3IsAt(url);
+      service.setS3Endpoint(url);
     }
   }
 
@@ -126,7 +126,9 @@ final class S3Listener implements AutoCloseable {
   String describe() {
     return "S3 is at "
         + url
-        + (moved ? ", because port " + usualPort + " is taken; set s3.port to keep one port" : "")
+        + (usualPortTaken
+            ? ", because port " + usualPort + " is taken; set s3.port to keep one port"
+            : "")
         + "; create an access key with 'millrace users key NAME'";
   }
 

@@ -69,11 +69,11 @@ final class ServiceAssembly {
   ///
   /// @param engine the store without permission checks, whose file operations are those of [#files]
   /// @param publicUrl the address at which users reach this node, once it is known
-  /// @param shared reads the files of share links
+  /// @param shareLinkReads reads the files of share links
   FrontendService newService(
       Millrace engine,
       Supplier<Optional<String>> publicUrl,
-      SharedReads shared,
+      SharedReads shareLinkReads,
       BackupMaster backups,
       boolean inCluster) {
     var service =
@@ -87,7 +87,7 @@ final class ServiceAssembly {
                 clock,
                 publicUrl,
                 downloadCounter),
-            shared,
+            shareLinkReads,
             duties);
     new BackupAdmin(
             store.catalog(), backups, service.audit(), store.keys(), ids, clock, keepResults)

@@ -47,7 +47,7 @@ record StorageRole(
             context.config().cluster().cachePercent(),
             disks,
             context.clock());
-    ChunkService own = cache.with(new StorageNode(home.node(), disks));
+    ChunkService localChunks = cache.with(new StorageNode(home.node(), disks));
     var admission = new DiskAdmission(ChunkRoutes.defaultPool(), disks::diskFor);
     ClusterStorageNodes nodes =
         closer.add(
@@ -55,10 +55,10 @@ record StorageRole(
                 view,
                 network.peers(),
                 network.connections(),
-                Optional.of(new LocalChunks(own, admission)),
+                Optional.of(new LocalChunks(localChunks, admission)),
                 context.dataTls()));
     ChunkRoutes routes =
-        new ChunkRoutes(own, nodes, view, network.peers(), context.dataTls(), admission);
+        new ChunkRoutes(localChunks, nodes, view, network.peers(), context.dataTls(), admission);
     network.port().serveChunks(routes);
     closer.add(context.duties().start(Duty.TOKEN_KEYS, routes::fetchKeysAhead));
     closer.add(cache.start(nodes, network.procedures(), context.duties()));

@@ -98,17 +98,17 @@ record StoreHealth(
   /// Returns a function that computes all active alerts from the alerts that were already sent. It
   /// adds the store's alerts to those about disks and nodes.
   ///
-  /// @param machines computes the active disk and node alerts, given the alerts that were already
-  ///   sent. It must call [#problems] or [#addTo], because those calls drive the search for
+  /// @param diskAndNodeAlerts computes the active disk and node alerts, given the alerts that were
+  ///   already sent. It must call [#problems] or [#addTo], because those calls drive the search for
   ///   unverified volunteer output
-  UnaryOperator<Map<String, String>> alerts(UnaryOperator<Map<String, String>> machines) {
-    return FeatureAlerts.and(
+  UnaryOperator<Map<String, String>> alerts(UnaryOperator<Map<String, String>> diskAndNodeAlerts) {
+    return FeatureAlerts.addedTo(
         catalog,
-        told -> {
-          Map<String, String> alerts = new TreeMap<>(machines.apply(told));
-          alerts.putAll(new DutyHealth(duties.get()).alerts(told));
-          alerts.putAll(new WatcherHealth(new Records(catalog), clock).alerts(told));
-          return new BackupHealth(catalog, clock).addTo(doubts.addTo(alerts, told));
+        sentAlerts -> {
+          Map<String, String> alerts = new TreeMap<>(diskAndNodeAlerts.apply(sentAlerts));
+          alerts.putAll(new DutyHealth(duties.get()).alerts(sentAlerts));
+          alerts.putAll(new WatcherHealth(new Records(catalog), clock).alerts(sentAlerts));
+          return new BackupHealth(catalog, clock).addTo(doubts.addTo(alerts, sentAlerts));
         });
   }
 }

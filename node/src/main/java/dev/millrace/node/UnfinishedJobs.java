@@ -30,11 +30,11 @@ import java.util.Optional;
 /// balancer (job scheduler) checks one job at a time.
 final class UnfinishedJobs implements ResumeRule {
   /// The number of crashes without progress after which a job is still resumed.
-  private static final int MAX_ABNORMAL_ENDS = 1;
+  private static final int MAX_CRASHES = 1;
 
   private final NodeId node;
   private final Path file;
-  private final JobResumeState before;
+  private final JobResumeState previousLedger;
   private JobResumeState current;
   private JobResumeState written;
 
@@ -43,9 +43,9 @@ final class UnfinishedJobs implements ResumeRule {
   UnfinishedJobs(NodeId node, Path file, Map<String, String> versions) {
     this.node = node;
     this.file = file;
-    this.before = read(file);
+    this.previousLedger = read(file);
     this.current = new JobResumeState(versions, Map.of());
-    this.written = before;
+    this.written = previousLedger;
   }
 
   private static JobResumeState read(Path file) {
@@ -67,21 +67,21 @@ final class UnfinishedJobs implements ResumeRule {
           case Program.Executable _ -> ""; // no plug-in has this name
         };
     String version = current.jars().get(name);
-    if (version != null && recordedTasks > 0 && before.isOtherJar(name, version)) {
+    if (version != null && recordedTasks > 0 && previousLedger.isOtherJar(name, version)) {
       return Optional.of(
           new Refusal(
               "job %s: the plug-in of '%s' was replaced while the job was running: submit it again"
                   .formatted(job.id(), name),
               Optional.empty()));
     }
-    int ends = before.abnormalEnds(job.id(), recordedTasks);
-    if (ends > MAX_ABNORMAL_ENDS) {
+    int crashCount = previousLedger.crashCount(job.id(), recordedTasks);
+    if (crashCount > MAX_CRASHES) {
       return Optional.of(
           new Refusal(
               abnormalEndMessage(job, version == null ? "" : name, recordedTasks),
               Optional.of(node)));
     }
-    current = current.withResumed(job.id(), recordedTasks, ends);
+    current = current.withResumed(job.id(), recordedTasks, crashCount);
     write(current); // Save this before the job can crash the node.
     return Optional.empty();
   }
@@ -106,8 +106,8 @@ final class UnfinishedJobs implements ResumeRule {
   }
 
   @Override
-  public void stoppedNormally(Collection<JobId> left) {
-    write(current.afterNormalStop(left));
+  public void stoppedNormally(Collection<JobId> unfinishedJobs) {
+    write(current.afterNormalStop(unfinishedJobs));
   }
 
   private void write(JobResumeState resumeState) {

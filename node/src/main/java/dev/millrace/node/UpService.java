@@ -37,8 +37,8 @@ final class UpService {
             config.apiPort(),
             config.web(),
             Optional.empty());
-    CountDownLatch asked = new CountDownLatch(1);
-    try (var _ = terminal.interrupts().onStopOfNode(asked::countDown);
+    CountDownLatch stopRequested = new CountDownLatch(1);
+    try (var _ = terminal.interrupts().onStopOfNode(stopRequested::countDown);
         VolunteerEndpoint volunteers = node.openVolunteerEndpoint();
         var _ = node.startDuties();
         var _ = node.service().runRules();
@@ -53,7 +53,7 @@ final class UpService {
                 Optional::empty)) {
       node.servedBy(api);
       announce(terminal, node.home(), Optional.of(api));
-      asked.await();
+      stopRequested.await();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
@@ -66,14 +66,14 @@ final class UpService {
     gateway.ifPresent(api -> {
       say(terminal, api.describeHttps());
       say(terminal, api.describeS3());
-      api.welcome().ifPresent(line -> say(terminal, line));
+      api.welcomeMessage().ifPresent(line -> say(terminal, line));
       api.keyReminder().ifPresent(line -> say(terminal, line));
     });
-    sayLast(terminal, home);
+    printLastLine(terminal, home);
   }
 
   /// Prints the last startup message, which `up --detach` waits for.
-  private static void sayLast(Terminal terminal, Home home) {
+  private static void printLastLine(Terminal terminal, Home home) {
     String hint =
         terminal
             .context()

@@ -20,7 +20,7 @@ final class WorkerRole implements AutoCloseable {
   private final Duties duties;
   private final TaskData.Source data;
   private final WorkerHost host;
-  private @Nullable Registration own;
+  private @Nullable Registration localWorkerRegistration;
 
   WorkerRole(NodeContext context, NodeNetwork network, JobRuntime runtime, TaskData.Source data) {
     this.runtime = runtime;
@@ -32,10 +32,10 @@ final class WorkerRole implements AutoCloseable {
   /// Starts the local worker if the node has the worker role and the worker isn't running yet. The
   /// worker is never stopped here, because no command removes that role.
   void step(Set<Role> roles) {
-    if (own == null && roles.contains(Role.WORKER)) {
+    if (localWorkerRegistration == null && roles.contains(Role.WORKER)) {
       LocalWorker worker = runtime.worker(data);
       runtime.advertise(worker, duties);
-      own = Registration.of(worker::close, host.add(worker));
+      localWorkerRegistration = Registration.of(worker::close, host.add(worker));
     }
   }
 
@@ -45,13 +45,13 @@ final class WorkerRole implements AutoCloseable {
   }
 
   /// Returns the number of tasks in progress. May be called from any thread.
-  int busy() {
+  int runningTaskCount() {
     return host.status().size();
   }
 
   @Override
   public void close() {
-    Optional.ofNullable(own).ifPresent(Registration::close);
+    Optional.ofNullable(localWorkerRegistration).ifPresent(Registration::close);
     host.close();
   }
 }

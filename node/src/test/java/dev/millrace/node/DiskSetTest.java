@@ -153,20 +153,21 @@ final class DiskSetTest {
   void neitherANewCatalogNorAClusterIsMadeWhileADiskIsAbsent() throws IOException {
     try (Home home = Home.open(folder.resolve("home"), ids).orElseThrow()) {
       DiskSet set = disksOf(home);
-      try (Disks disks = set.openAlone()) {
+      try (Disks disks = set.openStandalone()) {
         set.add(disks, folder.resolve("second").toString());
       }
       Files.move(folder.resolve("second"), folder.resolve("unmounted"));
       Files.createDirectory(home.catalog());
-      assertThatThrownBy(set::openAlone).hasMessageContaining("second: the disk is not mounted");
+      assertThatThrownBy(set::openStandalone)
+          .hasMessageContaining("second: the disk is not mounted");
 
       Files.move(folder.resolve("unmounted"), folder.resolve("second"));
       Files.move(home.firstDisk(), folder.resolve("unmounted"));
-      assertThatThrownBy(set::openAlone).hasMessageContaining("disk: the disk is not mounted");
+      assertThatThrownBy(set::openStandalone).hasMessageContaining("disk: the disk is not mounted");
 
       Files.createFile(home.catalog().resolve("some"));
-      set.openAlone().close();
-      assertThatThrownBy(set::openToFound).hasMessageContaining("millrace disks remove");
+      set.openStandalone().close();
+      assertThatThrownBy(set::openForNewCluster).hasMessageContaining("millrace disks remove");
       assertThat(home.firstDisk()).doesNotExist();
     }
   }

@@ -114,7 +114,7 @@ final class HomeOpenerTest {
   void aNodeIsNotStartedBesideAnother() {
     try (Home home = open()) {
       NODE.publish(home);
-      assertThatThrownBy(() -> HomeOpener.own(folder, patient))
+      assertThatThrownBy(() -> HomeOpener.openExclusively(folder, patient))
           .hasMessageContaining(
               "a node is already running (process " + NODE.pid() + " at http://127")
           .isInstanceOfSatisfying(

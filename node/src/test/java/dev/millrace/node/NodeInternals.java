@@ -26,7 +26,7 @@ public final class NodeInternals {
   private NodeInternals() {}
 
   public static Home ownHome(Path folder, LockTimeout timeout) {
-    return HomeOpener.own(folder, timeout);
+    return HomeOpener.openExclusively(folder, timeout);
   }
 
   /// Opens the home's disks, and adds `newDisks` to them.

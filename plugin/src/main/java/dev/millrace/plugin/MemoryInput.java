@@ -38,22 +38,22 @@ final class MemoryInput {
   /// Returns this input's segment of the piece between two positions. Both boundaries move forward
   /// to the end of their line or record, as they do on a node.
   Segment segment(long pieceStart, long pieceEnd, Split split) {
-    int from = edge((int) (Math.max(start, pieceStart) - start), split);
-    int to = edge((int) (Math.min(end(), pieceEnd) - start), split);
+    int from = nextBoundary((int) (Math.max(start, pieceStart) - start), split);
+    int to = nextBoundary((int) (Math.min(end(), pieceEnd) - start), split);
     return new Part(from, to);
   }
 
-  private int edge(int position, Split split) {
+  private int nextBoundary(int position, Split split) {
     return switch (split) {
       case Split.Bytes _, Split.WholeFile _ -> position;
-      case Split.Lines _ -> edge(position, new byte[0]);
-      case Split.Records records -> edge(position, records.end().getBytes(UTF_8));
+      case Split.Lines _ -> nextBoundary(position, new byte[0]);
+      case Split.Records records -> nextBoundary(position, records.end().getBytes(UTF_8));
     };
   }
 
   /// Returns the first position at or after `position` that directly follows a line starting with
   /// `lastLine`. An empty `lastLine` matches every line.
-  private int edge(int position, byte[] lastLine) {
+  private int nextBoundary(int position, byte[] lastLine) {
     int line = 0;
     for (int at = 0; at < content.length && position > 0; at++) {
       if (content[at] == '\n') {

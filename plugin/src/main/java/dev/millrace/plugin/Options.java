@@ -60,8 +60,11 @@ public final class Options {
   ///
   /// @throws IllegalArgumentException when no option with this name is declared
   public List<String> texts(String name) {
-    Option wanted = find(name);
-    return given.stream().filter(one -> one.option().equals(wanted)).map(Given::value).toList();
+    Option declaredOption = find(name);
+    return given.stream()
+        .filter(one -> one.option().equals(declaredOption))
+        .map(Given::value)
+        .toList();
   }
 
   private Option find(String name) {

@@ -84,7 +84,7 @@ public final class Rehearsal {
     try (Keep keep = new Keep()) {
       long at = 0;
       for (int i = 0; i < ends.size(); i++) {
-        long end = Math.min(moved(ends.get(i)), totalBytes());
+        long end = Math.min(adjustCut(ends.get(i)), totalBytes());
         if (end > at || i == ends.size() - 1) {
           run(new MemoryPiece(segments(at, end), inputs.size(), keep), answer, states);
           at = end;
@@ -119,7 +119,7 @@ public final class Rehearsal {
   }
 
   /// Moves a cut to the end of an input if the call needs whole inputs.
-  private long moved(long cut) {
+  private long adjustCut(long cut) {
     return call.split() instanceof Split.WholeFile
         ? inputs.stream()
             .mapToLong(MemoryInput::end)

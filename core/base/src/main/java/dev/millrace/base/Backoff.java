@@ -9,7 +9,7 @@ public final class Backoff {
   private final long longestNanos;
 
   private long pauseNanos;
-  private long fromNanos;
+  private long lastFailureNanos;
 
   public Backoff(Duration first, Duration longest) {
     this.firstNanos = first.toNanos();
@@ -17,9 +17,9 @@ public final class Backoff {
   }
 
   /// Records a failure, and starts the next delay.
-  public void begin(long now) {
+  public void recordFailure(long now) {
     pauseNanos = Math.clamp(pauseNanos * 2, firstNanos, longestNanos);
-    fromNanos = now;
+    lastFailureNanos = now;
   }
 
   /// The length of the last pause; zero before the first failure.
@@ -28,8 +28,8 @@ public final class Backoff {
   }
 
   /// Whether the next attempt is due.
-  public boolean over(long now) {
-    return pauseNanos == 0 || now - fromNanos >= pauseNanos;
+  public boolean isDue(long now) {
+    return pauseNanos == 0 || now - lastFailureNanos >= pauseNanos;
   }
 
   /// Forgets all failures.

@@ -53,11 +53,11 @@ public final class Batcher<D, T, R> {
   /// The fields of a batch change under the batcher's lock, and only while it is open.
   private final class Batch {
     final List<T> items = new ArrayList<>();
-    final CountDownLatch turn = new CountDownLatch(1);
+    final CountDownLatch previousBatchDone = new CountDownLatch(1);
     final CountDownLatch filled = new CountDownLatch(1);
     final FutureTask<R> outcome;
     int sizeBytes;
-    int awaitedItems = Integer.MAX_VALUE;
+    int lingerTargetItems = Integer.MAX_VALUE;
 
     Batch(D destination, Lane lane) {
       outcome = new FutureTask<>(() -> send(destination, lane, this));
@@ -77,35 +77,35 @@ public final class Batcher<D, T, R> {
     if (batch != null
         && (batch.items.size() == bounds.items() || batch.sizeBytes + sizeBytes > bounds.bytes())) {
       batch.filled.countDown();
-      batch.turn.countDown();
+      batch.previousBatchDone.countDown();
       batch = null;
     }
     if (batch == null) {
       batch = new Batch(destination, lane);
       lane.open = batch;
       if (++lane.batches == 1) {
-        batch.turn.countDown();
+        batch.previousBatchDone.countDown();
       }
       Thread.ofVirtual().name("millrace-batch").start(batch.outcome);
     }
     lane.items++;
     batch.items.add(item);
     batch.sizeBytes += sizeBytes;
-    if (batch.items.size() >= batch.awaitedItems) {
+    if (batch.items.size() >= batch.lingerTargetItems) {
       batch.filled.countDown();
     }
     return new Added<>(batch.outcome, batch.items.size() - 1);
   }
 
   private R send(D destination, Lane lane, Batch batch) {
-    await(batch.turn, bounds.longestWait().toNanos());
+    await(batch.previousBatchDone, bounds.longestWait().toNanos());
     await(batch.filled, beginLinger(batch));
-    close(lane, batch);
+    stopAccepting(lane, batch);
     long sentNanos = Clock.system().nanoTime();
     try {
       return sender.apply(destination, batch.items);
     } finally {
-      ended(destination, lane, batch, sentNanos);
+      onBatchFinished(destination, lane, batch, sentNanos);
     }
   }
 
@@ -118,21 +118,23 @@ public final class Batcher<D, T, R> {
   /// Starts the batch's brief wait for more items, and returns how many nanoseconds that wait may
   /// last.
   private synchronized long beginLinger(Batch batch) {
-    batch.awaitedItems = linger.items();
-    return linger.holds(batch.items.size(), Clock.system().nanoTime()) ? linger.atMostNanos() : 0;
+    batch.lingerTargetItems = linger.items();
+    return linger.shouldWait(batch.items.size(), Clock.system().nanoTime())
+        ? linger.atMostNanos()
+        : 0;
   }
 
-  private synchronized void close(Lane lane, Batch batch) {
+  private synchronized void stopAccepting(Lane lane, Batch batch) {
     if (batch.equals(lane.open)) {
       lane.open = null;
     }
   }
 
-  private synchronized void ended(D destination, Lane lane, Batch batch, long sentNanos) {
+  private synchronized void onBatchFinished(D destination, Lane lane, Batch batch, long sentNanos) {
     linger = Linger.after(lane.items, sentNanos, Clock.system().nanoTime());
     lane.items -= batch.items.size();
     if (lane.open != null) {
-      lane.open.turn.countDown();
+      lane.open.previousBatchDone.countDown();
     }
     if (--lane.batches == 0) {
       lanes.remove(destination);

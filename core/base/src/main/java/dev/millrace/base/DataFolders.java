@@ -75,12 +75,12 @@ public final class DataFolders {
   /// symbolic links. The path need not exist.
   public Optional<Found> findEnclosing(Path path) {
     Path absolute = path.toAbsolutePath();
-    return above(real(absolute)).or(() -> above(absolute.normalize()));
+    return findInAncestors(real(absolute)).or(() -> findInAncestors(absolute.normalize()));
   }
 
-  private Optional<Found> above(Path path) {
+  private Optional<Found> findInAncestors(Path path) {
     for (Path folder = path; folder != null; folder = folder.getParent()) {
-      Optional<Found> found = remembered(folder);
+      Optional<Found> found = cachedAt(folder);
       if (found.isPresent()) {
         return found;
       }
@@ -88,7 +88,7 @@ public final class DataFolders {
     return Optional.empty();
   }
 
-  private Optional<Found> remembered(Path folder) {
+  private Optional<Found> cachedAt(Path folder) {
     return known
         .get(folder)
         .orElseGet(() -> {

@@ -111,7 +111,7 @@ public final class EncryptedBlocks {
     int at = index * RECORD_BYTES;
     ByteBuffer.wrap(records).putLong(at, ++counter);
     try {
-      begin(Cipher.ENCRYPT_MODE, counter);
+      initCipher(Cipher.ENCRYPT_MODE, counter);
       cipher.doFinal(blocks, index * BLOCK_BYTES, BLOCK_BYTES, records, at + Long.BYTES);
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("bug: a block can't be encrypted", e);
@@ -125,7 +125,7 @@ public final class EncryptedBlocks {
       return;
     }
     try {
-      begin(Cipher.DECRYPT_MODE, ByteBuffer.wrap(records).getLong(at));
+      initCipher(Cipher.DECRYPT_MODE, ByteBuffer.wrap(records).getLong(at));
       cipher.doFinal(
           records, at + Long.BYTES, BLOCK_BYTES + TAG_BYTES, blocks, index * BLOCK_BYTES);
     } catch (GeneralSecurityException e) {
@@ -133,7 +133,7 @@ public final class EncryptedBlocks {
     }
   }
 
-  private void begin(int mode, long number) throws GeneralSecurityException {
+  private void initCipher(int mode, long number) throws GeneralSecurityException {
     cipher.init(
         mode, key, new GCMParameterSpec(TAG_BYTES * Byte.SIZE, nonce.putLong(0, number).array()));
   }

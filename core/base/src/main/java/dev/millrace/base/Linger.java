@@ -32,7 +32,7 @@ public record Linger(int items, long atMostNanos, long sinceNanos) {
   }
 
   /// Whether a batch of this size should wait.
-  public boolean holds(int size, long nowNanos) {
+  public boolean shouldWait(int size, long nowNanos) {
     return size < items && nowNanos - sinceNanos < HISTORY_LIFETIME.toNanos();
   }
 }

@@ -11,7 +11,7 @@ import java.time.Duration;
 /// @param pacedNanos the paced time at that moment
 record LoadFactor(double runnable, long realNanos, long pacedNanos) {
   /// Normal timeouts allow for this many runnable threads per core.
-  private static final double TOLERATED = 4;
+  private static final double TOLERATED_THREADS_PER_CORE = 4;
 
   private static final double MAX_SLOWDOWN = 16;
 
@@ -29,11 +29,13 @@ record LoadFactor(double runnable, long realNanos, long pacedNanos) {
 
   /// The factor by which time-outs grow. It is 1 on a machine that is not overloaded.
   double slowdown() {
-    return Math.clamp(runnable / TOLERATED, 1, MAX_SLOWDOWN);
+    return Math.clamp(runnable / TOLERATED_THREADS_PER_CORE, 1, MAX_SLOWDOWN);
   }
 
   Duration stretch(Duration time) {
-    return runnable <= TOLERATED ? time : Duration.ofNanos((long) (time.toNanos() * slowdown()));
+    return runnable <= TOLERATED_THREADS_PER_CORE
+        ? time
+        : Duration.ofNanos((long) (time.toNanos() * slowdown()));
   }
 
   long paced(long nowNanos) {

@@ -11,7 +11,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 /// is called, and on systems other than Linux, the machine counts as idle. Thread-safe. See
 /// decision 65.
 public final class MachineLoad {
-  private static final Duration PAUSE = Duration.ofMillis(250);
+  private static final Duration SAMPLE_INTERVAL = Duration.ofMillis(250);
   private static final AtomicBoolean WATCHED = new AtomicBoolean();
   private static volatile LoadFactor loadFactor = LoadFactor.idle(System.nanoTime());
 
@@ -36,7 +36,7 @@ public final class MachineLoad {
       loadFactor =
           loadFactor.after(System.nanoTime(), runnable(read("/proc/loadavg")) / processors);
       // house: a background task would need the clock, which depends on this loop
-      Waits.uninterrupted(() -> Thread.sleep(PAUSE));
+      Waits.uninterrupted(() -> Thread.sleep(SAMPLE_INTERVAL));
     }
   }
 

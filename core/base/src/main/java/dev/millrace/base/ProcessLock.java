@@ -24,7 +24,7 @@ public final class ProcessLock implements Closeable {
 
   /// The files that this process has locked or waits for. Closing any descriptor of such a file
   /// would release the kernel's lock, so this process opens no second descriptor of it.
-  private static final Set<Path> OWN = ConcurrentHashMap.newKeySet();
+  private static final Set<Path> OWN_FILES = ConcurrentHashMap.newKeySet();
 
   private final Path key;
   private final FileChannel channel;
@@ -44,16 +44,16 @@ public final class ProcessLock implements Closeable {
   /// Waits for the lock. A released lock passes immediately to the next process in the kernel's
   /// queue.
   ///
-  /// @param goOn polled to decide whether to keep waiting
-  /// @return empty if `goOn` returned false
-  public static Optional<ProcessLock> await(Path file, BooleanSupplier goOn)
+  /// @param keepWaiting polled to decide whether to keep waiting
+  /// @return empty if `keepWaiting` returned false
+  public static Optional<ProcessLock> await(Path file, BooleanSupplier keepWaiting)
       throws IOException, InterruptedException {
-    while (goOn.getAsBoolean()) {
-      Optional<ProcessLock> lock = open(file, channel -> lock(channel, goOn));
+    while (keepWaiting.getAsBoolean()) {
+      Optional<ProcessLock> lock = open(file, channel -> lock(channel, keepWaiting));
       if (lock.isPresent()) {
         return lock;
       }
-      // Another thread of this process holds or awaits the lock, or `goOn` returned false.
+      // Another thread of this process holds or awaits the lock, or `keepWaiting` returned false.
       TimeUnit.MILLISECONDS.sleep(TICK_MILLIS); // house: the caller is waiting for the lock
     }
     return Optional.empty();
@@ -68,7 +68,7 @@ public final class ProcessLock implements Closeable {
   private static <X extends Exception> Optional<ProcessLock> open(Path file, Locking<X> locking)
       throws IOException, X {
     Path key = file.toAbsolutePath().normalize();
-    if (!OWN.add(key)) {
+    if (!OWN_FILES.add(key)) {
       return Optional.empty();
     }
     boolean locked = false;
@@ -86,11 +86,11 @@ public final class ProcessLock implements Closeable {
 
   /// Waits for the lock on another thread, because the kernel's wait has no timeout. Closing the
   /// channel ends that wait.
-  private static @Nullable FileLock lock(FileChannel channel, BooleanSupplier goOn)
+  private static @Nullable FileLock lock(FileChannel channel, BooleanSupplier keepWaiting)
       throws IOException, InterruptedException {
     FutureTask<FileLock> lock = new FutureTask<>(channel::lock);
     Thread.ofPlatform().daemon().name("lock-wait").start(lock);
-    while (goOn.getAsBoolean()) {
+    while (keepWaiting.getAsBoolean()) {
       try {
         return lock.get(TICK_MILLIS, TimeUnit.MILLISECONDS);
       } catch (TimeoutException e) {
@@ -108,7 +108,7 @@ public final class ProcessLock implements Closeable {
         channel.close();
       }
     } finally {
-      OWN.remove(key);
+      OWN_FILES.remove(key);
     }
   }
 

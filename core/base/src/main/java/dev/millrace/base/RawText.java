@@ -41,7 +41,7 @@ public final class RawText {
     ByteArrayOutputStream out = new ByteArrayOutputStream(text.length());
     int begin = 0;
     for (int i = 0; i < text.length(); i++) {
-      if (isByte(text, i)) {
+      if (isEscapedByte(text, i)) {
         out.writeBytes(text.substring(begin, i).getBytes(UTF_8));
         out.write(text.charAt(i) & BYTE_MASK);
         begin = i + 1;
@@ -54,7 +54,7 @@ public final class RawText {
   /// Whether `text` contains an escaped byte that wasn't valid UTF-8.
   public static boolean isIn(String text) {
     for (int i = 0; i < text.length(); i++) {
-      if (isByte(text, i)) {
+      if (isEscapedByte(text, i)) {
         return true;
       }
     }
@@ -68,7 +68,7 @@ public final class RawText {
     }
     StringBuilder out = new StringBuilder(text.length() + 8);
     for (int i = 0; i < text.length(); i++) {
-      if (isByte(text, i)) {
+      if (isEscapedByte(text, i)) {
         out.append("\\x").append(HexFormat.of().toHexDigits((byte) text.charAt(i)));
       } else {
         out.append(text.charAt(i));
@@ -77,7 +77,7 @@ public final class RawText {
     return out.toString();
   }
 
-  private static boolean isByte(String text, int index) {
+  private static boolean isEscapedByte(String text, int index) {
     char c = text.charAt(index);
     return c >= FIRST
         && c <= LAST

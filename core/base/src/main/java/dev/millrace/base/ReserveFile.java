@@ -40,16 +40,16 @@ public final class ReserveFile {
     }
   }
 
-  /// Grows the file towards its wanted size, by at most `mostBytes`. It grows by less if the disk
+  /// Grows the file towards its wanted size, by at most `maxBytes`. It grows by less if the disk
   /// runs out of space.
-  public synchronized void take(long mostBytes) throws IOException {
-    if (mostBytes <= 0) {
+  public synchronized void grow(long maxBytes) throws IOException {
+    if (maxBytes <= 0) {
       return;
     }
     try (FileChannel channel =
         FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
       long size = channel.size();
-      long end = Math.min(wantedBytes, size + mostBytes);
+      long end = Math.min(wantedBytes, size + maxBytes);
       if (size >= end) {
         return;
       }

@@ -32,13 +32,13 @@ public record Retry(int attempts, Duration first, Duration longest, Consumer<Dur
 
   /// Runs `step` until it succeeds, and returns its result. Rethrows a failure that isn't
   /// temporary, or the last failure once all attempts are used up.
-  public <R> R run(Predicate<MillraceException> temporary, Supplier<R> step) {
+  public <R> R run(Predicate<MillraceException> isTemporary, Supplier<R> step) {
     long nanos = first.toNanos();
     for (int attempt = 1; ; attempt++) {
       try {
         return step.get();
       } catch (MillraceException e) {
-        if (attempt >= attempts || !temporary.test(e)) {
+        if (attempt >= attempts || !isTemporary.test(e)) {
           throw e;
         }
       }

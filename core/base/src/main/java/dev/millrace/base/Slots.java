@@ -9,7 +9,7 @@ package dev.millrace.base;
 /// @param heapBytes the heap available for objects, which is up to a twelfth less than `-Xmx`
 public record Slots(int processors, long heapBytes) {
   /// The heap per slot, unless a setting asks for more slots.
-  private static final long USUAL_HEAP_BYTES = 112 * ByteUnits.MIB;
+  private static final long DEFAULT_HEAP_BYTES_PER_SLOT = 112 * ByteUnits.MIB;
 
   private static final long MIN_HEAP_BYTES = 56 * ByteUnits.MIB;
 
@@ -18,7 +18,7 @@ public record Slots(int processors, long heapBytes) {
 
   /// The heap is always assumed to fit this many slots, because even the smallest heap that the
   /// launcher gives a node does.
-  private static final int ALWAYS = 2;
+  private static final int MIN_SLOTS = 2;
 
   public static Slots ofThisProcess() {
     Runtime runtime = Runtime.getRuntime();
@@ -27,14 +27,14 @@ public record Slots(int processors, long heapBytes) {
 
   /// The default number of slots: one per core, or fewer if the heap is small.
   public int defaultCount() {
-    return Math.min(processors, fitting(USUAL_HEAP_BYTES));
+    return Math.min(processors, slotsFittingInHeap(DEFAULT_HEAP_BYTES_PER_SLOT));
   }
 
   /// The number of slots for a value of `compute.slots`, where 0 stands for [#defaultCount].
   ///
   /// @throws MillraceException CONFIGURATION when the heap is too small for this many
   public int configured(int setting) {
-    int most = fitting(MIN_HEAP_BYTES);
+    int most = slotsFittingInHeap(MIN_HEAP_BYTES);
     if (setting > most) {
       throw new MillraceException(
           ErrorCode.CONFIGURATION,
@@ -44,7 +44,7 @@ public record Slots(int processors, long heapBytes) {
     return setting == 0 ? defaultCount() : setting;
   }
 
-  private int fitting(long bytesEach) {
-    return Math.clamp(heapBytes / bytesEach, ALWAYS, Integer.MAX_VALUE);
+  private int slotsFittingInHeap(long bytesEach) {
+    return Math.clamp(heapBytes / bytesEach, MIN_SLOTS, Integer.MAX_VALUE);
   }
 }

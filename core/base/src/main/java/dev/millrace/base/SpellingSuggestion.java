@@ -10,11 +10,11 @@ public final class SpellingSuggestion {
   private static final int LONGEST_WORD = 64;
 
   /// Words of at least this length may have two wrong letters.
-  private static final int SHORT_WORD = 5;
+  private static final int MIN_LENGTH_FOR_TWO_EDITS = 5;
 
   /// The minimum length of a word that is suggested because the input starts with it. Shorter words
   /// are prefixes of too many others.
-  private static final int MIN_BEGINNING = 4;
+  private static final int MIN_PREFIX_LENGTH = 4;
 
   private SpellingSuggestion() {}
 
@@ -25,11 +25,16 @@ public final class SpellingSuggestion {
     if (typed.isEmpty() || typed.length() > LONGEST_WORD) {
       return Optional.empty();
     }
-    String wanted = typed.toLowerCase(Locale.ROOT);
+    String typedLowerCase = typed.toLowerCase(Locale.ROOT);
     Optional<String> best = Optional.empty();
-    int bestDistance = 1 + (wanted.length() < SHORT_WORD ? 1 : Math.max(2, wanted.length() / 3));
+    int bestDistance =
+        1
+            + (typedLowerCase.length() < MIN_LENGTH_FOR_TWO_EDITS
+                ? 1
+                : Math.max(2, typedLowerCase.length() / 3));
     for (String word : words) {
-      int distance = word.length() > LONGEST_WORD ? bestDistance : distance(wanted, lower(word));
+      int distance =
+          word.length() > LONGEST_WORD ? bestDistance : distance(typedLowerCase, lower(word));
       // Require a distance below the word's length. Otherwise a short word would match input that
       // shares no letter with it.
       if (distance < bestDistance && distance < word.length()) {
@@ -39,7 +44,7 @@ public final class SpellingSuggestion {
     }
     return best.isPresent()
         ? best
-        : words.stream().filter(word -> begins(wanted, lower(word))).findFirst();
+        : words.stream().filter(word -> begins(typedLowerCase, lower(word))).findFirst();
   }
 
   /// Returns `: did you mean 'X'?`, or an empty string if there is no suggestion.
@@ -52,7 +57,7 @@ public final class SpellingSuggestion {
   }
 
   private static boolean begins(String typed, String word) {
-    return word.startsWith(typed) || (word.length() >= MIN_BEGINNING && typed.startsWith(word));
+    return word.startsWith(typed) || (word.length() >= MIN_PREFIX_LENGTH && typed.startsWith(word));
   }
 
   private static int distance(String left, String right) {

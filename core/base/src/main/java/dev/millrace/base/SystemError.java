@@ -72,14 +72,15 @@ public enum SystemError {
   private static SystemError ofText(@Nullable String message) {
     return message == null
         ? OTHER
-        : last(message, error -> error.english.values())
-            .or(() -> last(message, error -> Local.TEXTS.getOrDefault(error, List.of())))
+        : findLastMentioned(message, error -> error.english.values())
+            .or(() ->
+                findLastMentioned(message, error -> Local.TEXTS.getOrDefault(error, List.of())))
             .orElse(OTHER);
   }
 
   /// Finds the error whose text appears last in the message, because the message may start with a
   /// file name that contains another error's text.
-  private static Optional<SystemError> last(
+  private static Optional<SystemError> findLastMentioned(
       String message, Function<SystemError, Collection<String>> texts) {
     ToIntFunction<SystemError> position =
         error -> texts.apply(error).stream().mapToInt(message::lastIndexOf).max().orElse(-1);

@@ -18,7 +18,7 @@ import java.util.regex.Pattern;
 /// @param port the explicit port, or else the scheme's default
 /// @param rest the path, query and fragment as written, which may contain a secret
 public record Url(String scheme, String host, int port, String rest) {
-  private static final Map<String, Integer> USUAL_PORTS =
+  private static final Map<String, Integer> DEFAULT_PORTS =
       Map.of("http", 80, "https", 443, "ldap", 389, "ldaps", 636);
   private static final int LAST_PORT = 65_535;
   private static final Pattern FORM =
@@ -39,20 +39,20 @@ public record Url(String scheme, String host, int port, String rest) {
       return Optional.empty();
     }
     String scheme = parts.group(1).toLowerCase(Locale.ROOT);
-    boolean named = parts.group(2) == null;
+    boolean isNotIpv6 = parts.group(2) == null;
     var url =
         new Url(
             scheme,
-            parts.group(named ? 3 : 2),
+            parts.group(isNotIpv6 ? 3 : 2),
             parts.group(4) == null
-                ? USUAL_PORTS.getOrDefault(scheme, 0)
+                ? DEFAULT_PORTS.getOrDefault(scheme, 0)
                 : Integer.parseInt(parts.group(4)),
             parts.group(5) == null ? "" : parts.group(5));
     boolean valid =
         scheme.matches(plainScheme + "s?")
             && url.port > 0
             && url.port <= LAST_PORT
-            && (named ? !url.host.contains("..") : url.hasStandardHost());
+            && (isNotIpv6 ? !url.host.contains("..") : url.hasStandardHost());
     return valid ? Optional.of(url) : Optional.empty();
   }
 
@@ -86,7 +86,7 @@ public record Url(String scheme, String host, int port, String rest) {
     return scheme
         + "://"
         + (host.contains(":") ? "[" + host + "]" : host)
-        + (port == USUAL_PORTS.getOrDefault(scheme, 0) ? "" : ":" + port);
+        + (port == DEFAULT_PORTS.getOrDefault(scheme, 0) ? "" : ":" + port);
   }
 
   /// Returns the whole URL, or empty if `rest` contains a character that must be percent-encoded.

@@ -9,8 +9,8 @@ final class LingerTest {
 
   @Test
   void aWriterThatWasAloneNeverWaits() {
-    assertThat(Linger.NONE.holds(1, 0)).isFalse();
-    assertThat(Linger.after(1, 0, MILLI).holds(1, MILLI)).isFalse();
+    assertThat(Linger.NONE.shouldWait(1, 0)).isFalse();
+    assertThat(Linger.after(1, 0, MILLI).shouldWait(1, MILLI)).isFalse();
   }
 
   @Test
@@ -18,9 +18,9 @@ final class LingerTest {
     Linger linger = Linger.after(3, MILLI, 3 * MILLI);
 
     assertThat(linger.atMostNanos()).isEqualTo(2 * MILLI);
-    assertThat(linger.holds(2, 4 * MILLI)).isTrue();
-    assertThat(linger.holds(3, 4 * MILLI)).isFalse();
-    assertThat(linger.holds(1, 1000 * MILLI)).isFalse();
+    assertThat(linger.shouldWait(2, 4 * MILLI)).isTrue();
+    assertThat(linger.shouldWait(3, 4 * MILLI)).isFalse();
+    assertThat(linger.shouldWait(1, 1000 * MILLI)).isFalse();
   }
 
   @Test
@@ -28,6 +28,6 @@ final class LingerTest {
     Linger linger = Linger.after(5000, 0, 60_000 * MILLI);
 
     assertThat(linger.atMostNanos()).isLessThanOrEqualTo(50 * MILLI);
-    assertThat(linger.holds(64, 60_000 * MILLI)).isFalse();
+    assertThat(linger.shouldWait(64, 60_000 * MILLI)).isFalse();
   }
 }

@@ -18,14 +18,14 @@ final class ReserveFileTest {
     ReserveFile reserve = new ReserveFile(file, WANTED);
     reserve.release(1);
     assertThat(file).doesNotExist();
-    reserve.take(Long.MAX_VALUE / 2);
+    reserve.grow(Long.MAX_VALUE / 2);
     assertThat(Files.size(file)).isEqualTo(WANTED);
     reserve.release(ByteUnits.MIB);
     assertThat(Files.size(file)).isEqualTo(WANTED - ByteUnits.MIB);
-    reserve.take(10);
+    reserve.grow(10);
     assertThat(Files.size(file)).isEqualTo(WANTED - ByteUnits.MIB + 10);
-    reserve.take(0);
-    reserve.take(-1);
+    reserve.grow(0);
+    reserve.grow(-1);
     assertThat(Files.size(file)).isEqualTo(WANTED - ByteUnits.MIB + 10);
     reserve.release(Long.MAX_VALUE);
     assertThat(file).isEmptyFile();
@@ -34,7 +34,7 @@ final class ReserveFileTest {
   @Test
   void aReserveThatIsLongerThanWantedIsLeft() throws Exception {
     Path file = Files.write(temp.resolve("reserve"), new byte[100]);
-    new ReserveFile(file, 50).take(1000);
+    new ReserveFile(file, 50).grow(1000);
     assertThat(Files.size(file)).isEqualTo(100);
   }
 }

@@ -108,9 +108,9 @@ public final class JobLogReader {
   /// the running tasks before the stored logs misses no attempt.
   ///
   /// @return whether any task is running
-  private boolean poll(boolean last, Consumer<LogLine> sink) {
+  private boolean poll(boolean isFinalRead, Consumer<LogLine> sink) {
     List<RunningTask> running = jobs.running(job, new LogRequest(TaskLog.MAX_BYTES, offsets));
-    if (last || Clock.system().nanoTime() - nextListingNanos >= 0) {
+    if (isFinalRead || Clock.system().nanoTime() - nextListingNanos >= 0) {
       unreadLogs().forEach(entry -> readStored(entry, sink));
     }
     offsets.clear();
@@ -118,7 +118,7 @@ public final class JobLogReader {
       if (only.isEmpty() || only.get().equals(task.task())) {
         LogCursor cursor =
             cursor(new LogName(job, task.task(), task.attempt()), Optional.of(task.id()));
-        cursor.read(task.log(), last, sink);
+        cursor.read(task.log(), isFinalRead, sink);
         offsets.put(task.id(), cursor.position());
       } else {
         offsets.put(task.id(), task.log().end());

@@ -40,8 +40,8 @@ final class LogCursor {
     return position;
   }
 
-  /// @param last whether no further range will follow
-  void read(TaskLog log, boolean last, Consumer<LogLine> sink) {
+  /// @param isLastRange whether no further range will follow
+  void read(TaskLog log, boolean isLastRange, Consumer<LogLine> sink) {
     byte[] bytes = log.bytes().toArray();
     int start = Math.clamp(position - log.offset(), 0, bytes.length);
     while (start < bytes.length) {
@@ -50,7 +50,7 @@ final class LogCursor {
       int limit = (int) Math.min(bytes.length, nextInput - log.offset());
       int end = lineEnd(bytes, start, limit);
       boolean terminated = end < limit;
-      if (end == bytes.length && !last) {
+      if (end == bytes.length && !isLastRange) {
         end = characterEnd(bytes, start);
         if (++unfinishedReads < UNFINISHED_READS || end == start) {
           return;

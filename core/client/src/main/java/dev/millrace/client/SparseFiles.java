@@ -84,7 +84,7 @@ public final class SparseFiles {
   public static final class Writer extends OutputStream {
     private final FileChannel channel;
     private long position;
-    private boolean hole;
+    private boolean endsInHole;
 
     /// @param channel an empty regular file, positioned at its beginning
     public Writer(FileChannel channel) {
@@ -99,32 +99,32 @@ public final class SparseFiles {
     @Override
     public void write(byte[] source, int offset, int length) throws IOException {
       int end = offset + length;
-      int unwritten = offset;
+      int pendingStart = offset;
       for (int at = offset; at < end; ) {
         int block = (int) Math.min(BLOCK_BYTES - (position + at - offset) % BLOCK_BYTES, end - at);
         if (zeros(source, at, block)) {
-          put(source, unwritten, at, position + unwritten - offset);
-          unwritten = at + block;
+          put(source, pendingStart, at, position + pendingStart - offset);
+          pendingStart = at + block;
         }
         at += block;
       }
-      put(source, unwritten, end, position + unwritten - offset);
+      put(source, pendingStart, end, position + pendingStart - offset);
       position += length;
-      hole = (unwritten == end && length > 0) || (hole && length == 0);
+      endsInHole = (pendingStart == end && length > 0) || (endsInHole && length == 0);
     }
 
-    private void put(byte[] source, int from, int to, long place) throws IOException {
+    private void put(byte[] source, int from, int to, long fileOffset) throws IOException {
       ByteBuffer bytes = ByteBuffer.wrap(source, from, to - from);
-      for (long at = place; bytes.hasRemaining(); ) {
+      for (long at = fileOffset; bytes.hasRemaining(); ) {
         at += channel.write(bytes, at);
       }
     }
 
     /// Gives the file its full length when it ends in a hole.
     public void end() throws IOException {
-      if (hole) {
+      if (endsInHole) {
         put(ZEROS, 0, 1, position - 1);
-        hole = false;
+        endsInHole = false;
       }
     }
   }

@@ -132,7 +132,7 @@ public final class Steps {
     private long position;
 
     /// Whether the worker has already dropped the next bytes, so that only the file will have them.
-    private boolean behind;
+    private boolean missedLiveOutput;
 
     StreamCopy(JobId job, boolean stdout, OutputStream sink) {
       this.job = job;
@@ -142,7 +142,7 @@ public final class Steps {
 
     /// Copies what is new, and returns whether there was anything.
     boolean poll() {
-      if (behind) {
+      if (missedLiveOutput) {
         return false;
       }
       Map<AttemptId, Long> offsets = attempt.map(id -> Map.of(id, position)).orElse(Map.of());
@@ -154,8 +154,8 @@ public final class Steps {
       RunningTask task = running.getLast();
       startOver(task.id());
       TaskLog log = task.log();
-      behind = log.offset() > position;
-      if (behind || log.end() <= position) {
+      missedLiveOutput = log.offset() > position;
+      if (missedLiveOutput || log.end() <= position) {
         return false;
       }
       try {

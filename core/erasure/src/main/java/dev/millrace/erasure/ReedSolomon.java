@@ -44,8 +44,8 @@ public final class ReedSolomon {
   public void encode(byte[][] data, byte[][] parity, int offset, int length) {
     Check.that(data.length == this.data, "%d data shards, not %d", data.length, this.data);
     Check.that(parity.length == this.parity, "%d parity, not %d", parity.length, this.parity);
-    checkPart(data, offset, length);
-    checkPart(parity, offset, length);
+    checkRange(data, offset, length);
+    checkRange(parity, offset, length);
     encoding.apply(data, parity, offset, length);
   }
 
@@ -56,13 +56,13 @@ public final class ReedSolomon {
   public void restore(int[] sources, byte[][] inputs, int wanted, byte[] output, int length) {
     Check.that(sources.length == data && inputs.length == data, "%d shards", sources.length);
     byte[][] outputs = {output};
-    checkPart(inputs, 0, length);
-    checkPart(outputs, 0, length);
+    checkRange(inputs, 0, length);
+    checkRange(outputs, 0, length);
     Coding.of(generator.select(new int[] {wanted}).times(generator.select(sources).inverse()))
         .apply(inputs, outputs, 0, length);
   }
 
-  private static void checkPart(byte[][] shards, int offset, int length) {
+  private static void checkRange(byte[][] shards, int offset, int length) {
     for (byte[] shard : shards) {
       Check.that(
           offset >= 0 && length >= 0 && length <= shard.length - offset,

@@ -25,7 +25,7 @@ final class VectorCoding implements Coding {
   /// followed by one for the high four bits.
   private final byte[] tables;
 
-  private final ScalarCoding rest;
+  private final ScalarCoding tailCoding;
 
   /// Whether a vector register is wide enough to hold a lookup table.
   static boolean suitsProcessor() {
@@ -36,15 +36,15 @@ final class VectorCoding implements Coding {
     rows = matrix.rows();
     columns = matrix.columns();
     tables = new byte[rows * columns * 2 * LANES];
-    rest = new ScalarCoding(matrix);
+    tailCoding = new ScalarCoding(matrix);
     for (int row = 0; row < rows; row++) {
       for (int column = 0; column < columns; column++) {
-        fill(table(row, column), matrix.at(row, column));
+        fill(tableOffset(row, column), matrix.at(row, column));
       }
     }
   }
 
-  private int table(int row, int column) {
+  private int tableOffset(int row, int column) {
     return (row * columns + column) * 2 * LANES;
   }
 
@@ -58,20 +58,21 @@ final class VectorCoding implements Coding {
 
   @Override
   public void apply(byte[][] inputs, byte[][] outputs, int offset, int length) {
-    int vectors = length - length % LANES;
+    int vectorizedBytes = length - length % LANES;
     for (int row = 0; row < rows; row += 2) {
       if (row + 1 < rows) {
-        two(row, inputs, outputs[row], outputs[row + 1], offset, offset + vectors);
+        applyTwoRows(row, inputs, outputs[row], outputs[row + 1], offset, offset + vectorizedBytes);
       } else {
-        one(row, inputs, outputs[row], offset, offset + vectors);
+        applyOneRow(row, inputs, outputs[row], offset, offset + vectorizedBytes);
       }
     }
-    rest.apply(inputs, outputs, offset + vectors, length - vectors);
+    tailCoding.apply(inputs, outputs, offset + vectorizedBytes, length - vectorizedBytes);
   }
 
-  private void two(int row, byte[][] inputs, byte[] first, byte[] second, int from, int to) {
-    int firstTable = table(row, 0);
-    int secondTable = table(row + 1, 0);
+  private void applyTwoRows(
+      int row, byte[][] inputs, byte[] first, byte[] second, int from, int to) {
+    int firstTable = tableOffset(row, 0);
+    int secondTable = tableOffset(row + 1, 0);
     for (int i = from; i < to; i += LANES) {
       ByteVector firstSum = ByteVector.zero(SPECIES);
       ByteVector secondSum = ByteVector.zero(SPECIES);
@@ -89,8 +90,8 @@ final class VectorCoding implements Coding {
     }
   }
 
-  private void one(int row, byte[][] inputs, byte[] output, int from, int to) {
-    int first = table(row, 0);
+  private void applyOneRow(int row, byte[][] inputs, byte[] output, int from, int to) {
+    int first = tableOffset(row, 0);
     for (int i = from; i < to; i += LANES) {
       ByteVector sum = ByteVector.zero(SPECIES);
       for (int column = 0; column < columns; column++) {

@@ -11,11 +11,11 @@ import org.eclipse.jetty.util.IO;
 /// for as long as the process lives. Thread-safe.
 final class AcceptedChannels {
   private final Set<Object> open = ConcurrentHashMap.newKeySet();
-  private volatile boolean ended;
+  private volatile boolean stopped;
 
   void accepted(SocketChannel channel) {
     open.add(channel);
-    if (ended) {
+    if (stopped) {
       IO.close(channel);
     }
   }
@@ -25,8 +25,8 @@ final class AcceptedChannels {
   }
 
   /// Closes all open connections, and from now on every new one.
-  void end() {
-    ended = true;
+  void closeAll() {
+    stopped = true;
     for (Object channel : open) {
       IO.close((SocketChannel) channel);
     }

@@ -95,7 +95,7 @@ final class CallConnection extends AbstractConnection {
 
   private String readUntil(char end) throws IOException {
     StringBuilder word = new StringBuilder();
-    for (byte next = filled().get(); next != end; next = filled().get()) {
+    for (byte next = awaitInput().get(); next != end; next = awaitInput().get()) {
       if (word.append((char) next).length() > WORD_CHARS) {
         throw new IOException("the line of a call is too long");
       }
@@ -110,7 +110,7 @@ final class CallConnection extends AbstractConnection {
       if (unreadBytes <= 0) {
         return -1;
       }
-      int count = Math.min(Math.min(length, unreadBytes), filled().remaining());
+      int count = Math.min(Math.min(length, unreadBytes), awaitInput().remaining());
       input.get(target, offset, count);
       unreadBytes -= count;
       return count;
@@ -119,7 +119,7 @@ final class CallConnection extends AbstractConnection {
 
   /// Returns the input buffer once it contains at least one byte. The wait is limited by the
   /// server's idle timeout.
-  private ByteBuffer filled() throws IOException {
+  private ByteBuffer awaitInput() throws IOException {
     while (!input.hasRemaining()) {
       BufferUtil.clear(input);
       int count = getEndPoint().fill(input);

@@ -28,9 +28,9 @@ import org.eclipse.jetty.util.thread.Scheduler;
 final class ConnectionLimits implements HttpConfiguration.Customizer {
   /// An address's fair share of connections is the connection limit divided by this number.
   /// Addresses within their share are treated equally when a connection is evicted.
-  private static final int SHARE = 16;
+  private static final int FAIR_SHARE_DIVISOR = 16;
 
-  private static final Duration FIRST_REQUEST = Duration.ofSeconds(30);
+  private static final Duration FIRST_REQUEST_TIMEOUT = Duration.ofSeconds(30);
 
   private final HttpLimits limits;
   private final TrustedProxies proxies;
@@ -65,7 +65,8 @@ final class ConnectionLimits implements HttpConfiguration.Customizer {
   private synchronized Optional<EndPoint> add(EndPoint socket, InetAddress address) {
     addresses.put(socket, address);
     awaitRequest(
-        socket, FIRST_REQUEST.compareTo(limits.idle()) < 0 ? FIRST_REQUEST : limits.idle());
+        socket,
+        FIRST_REQUEST_TIMEOUT.compareTo(limits.idle()) < 0 ? FIRST_REQUEST_TIMEOUT : limits.idle());
     if (addresses.size() <= limits.connections() - limits.connections() / 8) {
       return Optional.empty();
     }
@@ -74,17 +75,17 @@ final class ConnectionLimits implements HttpConfiguration.Customizer {
     counts
         .entrySet()
         .removeIf(it ->
-            it.getValue() <= Math.max(1, limits.connections() / SHARE)
+            it.getValue() <= Math.max(1, limits.connections() / FAIR_SHARE_DIVISOR)
                 || proxies.contains(it.getKey()));
     EndPoint victim = null;
     // `counts` now holds only the addresses that exceed their share. While there are any, starting
     // at 0 protects the other addresses' connections until the port is full.
-    int most = counts.isEmpty() || addresses.size() >= limits.connections() ? -1 : 0;
+    int victimAddressCount = counts.isEmpty() || addresses.size() >= limits.connections() ? -1 : 0;
     for (EndPoint waiting : deadlineNanos.keySet()) {
       int count = counts.getOrDefault(addresses.get(waiting), 0);
-      if (count > most && (count > 0 || !waiting.equals(socket))) {
+      if (count > victimAddressCount && (count > 0 || !waiting.equals(socket))) {
         victim = waiting;
-        most = count;
+        victimAddressCount = count;
       }
     }
     Optional<EndPoint> chosen = Optional.ofNullable(victim);

@@ -12,15 +12,16 @@ final class DirectBufferPool {
 
   private static final int MAX_IDLE_BUFFERS = 32;
 
-  private final ArrayBlockingQueue<ByteBuffer> kept = new ArrayBlockingQueue<>(MAX_IDLE_BUFFERS);
+  private final ArrayBlockingQueue<ByteBuffer> idleBuffers =
+      new ArrayBlockingQueue<>(MAX_IDLE_BUFFERS);
 
   ByteBuffer take() {
-    ByteBuffer buffer = kept.poll();
+    ByteBuffer buffer = idleBuffers.poll();
     return buffer != null ? buffer : ByteBuffer.allocateDirect(BUFFER_BYTES);
   }
 
   /// Returns a buffer to the pool. The caller must ensure that no pending write still uses it.
   void giveBack(ByteBuffer buffer) {
-    var _ = kept.offer(buffer);
+    var _ = idleBuffers.offer(buffer);
   }
 }

@@ -46,10 +46,10 @@ final class JettyExchange implements Exchange {
   private @Nullable RequestBody body;
   private long sentBytes;
   private boolean responded;
-  private boolean bodyLeft;
+  private boolean hasUnreadBody;
 
   /// Whether sending an interim response has failed. Jetty accepts no further response after that.
-  private boolean gone;
+  private boolean interimResponseFailed;
 
   JettyExchange(
       Request request,
@@ -223,26 +223,26 @@ final class JettyExchange implements Exchange {
   ///
   /// @throws MillraceException INVALID_ARGUMENT
   void refuseUnknownCodings(boolean takesContentEncoding) {
-    String transfer = all(HttpHeader.TRANSFER_ENCODING);
+    String transfer = joinedHeaderValues(HttpHeader.TRANSFER_ENCODING);
     if (!transfer.isEmpty() && !transfer.equalsIgnoreCase("chunked")) {
       throw refused(
           "Transfer-Encoding", transfer, "only 'chunked' is supported: send the body without it");
     }
-    String content = all(HttpHeader.CONTENT_ENCODING);
+    String content = joinedHeaderValues(HttpHeader.CONTENT_ENCODING);
     if (!takesContentEncoding && !content.isEmpty() && !content.equalsIgnoreCase("identity")) {
       throw refused(
           "Content-Encoding",
           content,
           "it is not supported: decode the body, and omit this header");
     }
-    String range = all(HttpHeader.CONTENT_RANGE);
+    String range = joinedHeaderValues(HttpHeader.CONTENT_RANGE);
     if (!range.isEmpty()) {
       throw refused(
           "Content-Range", range, "parts of an object can't be uploaded: send the whole object");
     }
   }
 
-  private String all(HttpHeader name) {
+  private String joinedHeaderValues(HttpHeader name) {
     if (!request.getHeaders().contains(name)) {
       return "";
     }
@@ -294,7 +294,7 @@ final class JettyExchange implements Exchange {
     try {
       response.writeInterim(HttpStatus.EARLY_HINTS_103, fields).join();
     } catch (CompletionException e) {
-      gone = true;
+      interimResponseFailed = true;
       throw receiverGone(new IOException(e.getCause()));
     }
   }
@@ -302,12 +302,12 @@ final class JettyExchange implements Exchange {
   @Override
   public void respond(Response reply) {
     begin(reply.status(), reply.headers());
-    bodyLeft =
+    hasUnreadBody =
         announcesBody()
             && !(drainsRequestBody()
                 ? LingeringClose.discardAvailable(request)
                 : request.consumeAvailable());
-    if (bodyLeft) {
+    if (hasUnreadBody) {
       // Jetty closes the connection if the request body hasn't fully arrived, so tell the client
       // not to reuse it.
       response.getHeaders().put(HttpFields.CONNECTION_CLOSE);
@@ -374,7 +374,7 @@ final class JettyExchange implements Exchange {
   }
 
   private void begin(int status, Map<String, String> headers) {
-    if (gone) {
+    if (interimResponseFailed) {
       throw receiverGone(new IOException("the caller has closed the connection"));
     }
     if (responded && response.isCommitted()) {
@@ -411,7 +411,7 @@ final class JettyExchange implements Exchange {
 
   /// Prepares the connection for the next request, or for its end.
   void end() {
-    if (bodyLeft && drainsRequestBody() && bodyFailure().isEmpty()) {
+    if (hasUnreadBody && drainsRequestBody() && bodyFailure().isEmpty()) {
       LingeringClose.discardRest(request);
     } else if (body != null) {
       endPoint().setIdleTimeout(limits.idle().toMillis());
@@ -424,7 +424,7 @@ final class JettyExchange implements Exchange {
 
   @Override
   public boolean committed() {
-    return gone || response.isCommitted();
+    return interimResponseFailed || response.isCommitted();
   }
 
   @Override

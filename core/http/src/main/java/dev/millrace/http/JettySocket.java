@@ -33,7 +33,7 @@ final class JettySocket implements FrameHandler, TextSocket {
   private final int limitBytes;
   private final TextSocket.Listener listener;
   private ByteArrayOutputStream message = new ByteArrayOutputStream();
-  private boolean text;
+  private boolean isTextMessage;
   private volatile @Nullable CoreSession session;
 
   private JettySocket(int limitBytes, TextSocket.Listener listener) {
@@ -118,13 +118,13 @@ final class JettySocket implements FrameHandler, TextSocket {
 
   private void collect(Frame frame) {
     if (frame.getOpCode() != OpCode.CONTINUATION) {
-      text = frame.getOpCode() == OpCode.TEXT;
+      isTextMessage = frame.getOpCode() == OpCode.TEXT;
     }
     if (frame.hasPayload()) {
       message.writeBytes(BufferUtil.toArray(frame.getPayload()));
     }
     if (frame.isFin()) {
-      String whole = text ? message.toString(UTF_8) : "";
+      String whole = isTextMessage ? message.toString(UTF_8) : "";
       message = new ByteArrayOutputStream();
       listener.received(whole);
     }

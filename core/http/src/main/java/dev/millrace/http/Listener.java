@@ -59,7 +59,7 @@ final class Listener extends ServerConnector {
         if (socket == null) {
           super.accept(acceptorId);
         } else {
-          hand(socket.accept());
+          handToSelector(socket.accept());
         }
       } catch (ClosedChannelException _) {
         // The listener is stopping, or #rebind is replacing its socket.
@@ -68,7 +68,7 @@ final class Listener extends ServerConnector {
   }
 
   /// Hands a new connection to Jetty's selector.
-  private void hand(SocketChannel channel) {
+  private void handToSelector(SocketChannel channel) {
     try {
       channel.configureBlocking(false);
       channel.setOption(StandardSocketOptions.TCP_NODELAY, true);
@@ -140,7 +140,7 @@ final class Listener extends ServerConnector {
       super.doStop();
     } finally {
       synchronized (accepting) {
-        channels.end();
+        channels.closeAll();
       }
     }
   }

@@ -65,7 +65,7 @@ final class LocalListener extends UnixDomainServerConnector {
     try {
       super.doStop();
     } finally {
-      channels.end();
+      channels.closeAll();
       Files.deleteIfExists(path);
     }
   }

@@ -52,7 +52,7 @@ public final class Query {
   }
 
   /// Rejects the request if it has any parameter that isn't in `names`.
-  void allow(Set<String> names) {
+  void requireOnly(Set<String> names) {
     for (String name : values.keySet()) {
       if (!names.contains(name)) {
         throw invalid(

@@ -73,30 +73,30 @@ final class RequestRunner extends Handler.Abstract {
     long start = Clock.system().nanoTime();
     JettyExchange exchange =
         new JettyExchange(request, response, limits, buffers, proxies, this, handler);
-    AtomicLong barriers = new AtomicLong();
-    Throwable broken =
-        ReadScope.counting(barriers, () -> Optional.ofNullable(runIfAllowed(exchange)))
+    AtomicLong readBarrierCount = new AtomicLong();
+    Throwable abortCause =
+        ReadScope.counting(readBarrierCount, () -> Optional.ofNullable(runIfAllowed(exchange)))
             .orElse(null);
     long nanos = Clock.system().nanoTime() - start;
     ACCESS.info(
         "event=request method={} path={} status={} bytes={} ms={} remote={}{}{}",
         Text.printable(exchange.method()),
-        logged(exchange),
+        pathForLog(exchange),
         exchange.status(),
         exchange.sentBytes(),
         TimeUnit.NANOSECONDS.toMillis(nanos),
         exchange.clientAddress(),
-        barriers.get() == 0 ? "" : " barriers=" + barriers,
-        broken == null ? "" : " aborted=true");
+        readBarrierCount.get() == 0 ? "" : " barriers=" + readBarrierCount,
+        abortCause == null ? "" : " aborted=true");
     observer.onResponse(exchange.method(), exchange.status(), exchange.sentBytes(), nanos);
     exchange.end();
     if (response.getStatus() != HttpStatus.SWITCHING_PROTOCOLS_101) {
       connections.requestFinished(request);
     }
-    if (broken == null) {
+    if (abortCause == null) {
       callback.succeeded();
     } else {
-      callback.failed(broken);
+      callback.failed(abortCause);
     }
     letOthersRun();
     return true;
@@ -173,7 +173,7 @@ final class RequestRunner extends Handler.Abstract {
       if (exchange.bodyFailure().isPresent()) {
         return response(exchange, exchange.bodyFailure().get());
       }
-      return response(exchange, bug(exchange.method(), logged(exchange), e));
+      return response(exchange, bug(exchange.method(), pathForLog(exchange), e));
     }
   }
 
@@ -220,7 +220,7 @@ final class RequestRunner extends Handler.Abstract {
 
   private @Nullable Throwable response(JettyExchange exchange, MillraceException failure) {
     if (exchange.committed()) {
-      LOG.debug("event=answer-broken path={}", logged(exchange), failure);
+      LOG.debug("event=answer-broken path={}", pathForLog(exchange), failure);
       return failure;
     }
     boolean slowBody =
@@ -238,7 +238,7 @@ final class RequestRunner extends Handler.Abstract {
   }
 
   /// The request path to log. The path of a share link is masked, because it is a secret.
-  private static String logged(Exchange exchange) {
+  private static String pathForLog(Exchange exchange) {
     return exchange.path().startsWith("/s/") ? "/s/-" : Text.printable(exchange.path());
   }
 

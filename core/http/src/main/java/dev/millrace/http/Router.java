@@ -42,7 +42,7 @@ public final class Router implements HttpHandler {
     if (found.isPresent()) {
       Route route = found.get();
       if (route.checksParameters()) {
-        exchange.query().allow(route.parameters());
+        exchange.query().requireOnly(route.parameters());
       }
       route.action().handle(exchange, pathValues(route.segments(), segments));
     } else if (samePath.isEmpty()) {
@@ -84,7 +84,7 @@ public final class Router implements HttpHandler {
     }
     for (int i = 0; i < template.size(); i++) {
       boolean same =
-          isName(template.get(i))
+          isPlaceholder(template.get(i))
               ? !segments.get(i).isEmpty()
               : template.get(i).equals(segments.get(i));
       if (!same) {
@@ -97,7 +97,7 @@ public final class Router implements HttpHandler {
   private static Map<String, String> pathValues(List<String> template, List<String> segments) {
     Map<String, String> values = new HashMap<>();
     for (int i = 0; i < template.size(); i++) {
-      if (isName(template.get(i))) {
+      if (isPlaceholder(template.get(i))) {
         String name = template.get(i).substring(1, template.get(i).length() - 1);
         values.put(name, PercentCoding.decodeStrictly("path segment " + name, segments.get(i)));
       }
@@ -105,7 +105,7 @@ public final class Router implements HttpHandler {
     return values;
   }
 
-  private static boolean isName(String segment) {
+  private static boolean isPlaceholder(String segment) {
     return segment.startsWith("{");
   }
 }

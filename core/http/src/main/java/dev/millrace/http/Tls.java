@@ -20,11 +20,12 @@ final class Tls {
     return new DetectorConnectionFactory(factory(context, true, inner.getProtocol()));
   }
 
-  /// @param mutual whether clients are asked for a certificate
-  static SslConnectionFactory factory(SSLContext context, boolean mutual, String inner) {
+  /// @param requestClientCertificate whether clients are asked for a certificate
+  static SslConnectionFactory factory(
+      SSLContext context, boolean requestClientCertificate, String inner) {
     SslContextFactory.Server settings = new SslContextFactory.Server();
     settings.setSslContext(context);
-    settings.setWantClientAuth(mutual);
+    settings.setWantClientAuth(requestClientCertificate);
     settings.setSniRequired(false);
     SslConnectionFactory tls = new SslConnectionFactory(settings, inner);
     // Don't add Jetty's `SecureRequestCustomizer`. It checks host names, which are irrelevant here.

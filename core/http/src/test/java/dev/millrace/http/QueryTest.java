@@ -40,7 +40,7 @@ class QueryTest {
 
   @Test
   void unknownParametersAreRefusedWithTheKnownOnes() {
-    assertThatThrownBy(() -> Query.parse("perfix=a").allow(Set.of("prefix", "limit")))
+    assertThatThrownBy(() -> Query.parse("perfix=a").requireOnly(Set.of("prefix", "limit")))
         .hasMessageContaining("perfix")
         .hasMessageContaining("limit, prefix");
   }

@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 /// no side effects.
 ///
 /// For example, [#ruledOut] is true for `grep x | sort`, [#usesBackgroundSyntax] is true for `tee
-/// >(gzip >out.gz)`, and neither is true for `./script.sh`.
+/// > (gzip >out.gz)`, and neither is true for `./script.sh`.
 
 public final class BackgroundProcesses {
   /// Tools that start no other programs, or wait for those that they start.

@@ -62,9 +62,9 @@ public record CompanionRule(List<CompanionPattern> patterns) {
     if (isEmpty()) {
       return _ -> true;
     }
-    Set<String> brought =
+    Set<String> companionLabels =
         labels.stream().flatMap(label -> of(label).stream()).collect(Collectors.toSet());
-    return label -> !brought.contains(label) && !of(label).isEmpty();
+    return label -> !companionLabels.contains(label) && !of(label).isEmpty();
   }
 
   /// Returns where to look for a companion that the request doesn't list. Returns empty for an

@@ -35,10 +35,11 @@ public record Encryption(Kind kind, String key) {
   ///
   /// @param salt a random value, which hides whether two versions use the same key
   public static Encryption ofCustomer(Bytes customerKey, long salt) {
-    return new Encryption(Kind.CUSTOMER, check(customerKey, HexFormat.of().toHexDigits(salt)));
+    return new Encryption(
+        Kind.CUSTOMER, keyVerifier(customerKey, HexFormat.of().toHexDigits(salt)));
   }
 
-  private static String check(Bytes customerKey, String salt) {
+  private static String keyVerifier(Bytes customerKey, String salt) {
     String text = "millrace customer key check v1" + salt + Text.hex(customerKey.toArray());
     return salt + Sha256.of(text.getBytes(UTF_8));
   }
@@ -53,7 +54,7 @@ public record Encryption(Kind kind, String key) {
     if (customerKey.isEmpty() || !byCustomer()) {
       return customerKey.isEmpty() && !byCustomer();
     }
-    String check = check(customerKey.get(), key.substring(0, SALT_DIGITS));
+    String check = keyVerifier(customerKey.get(), key.substring(0, SALT_DIGITS));
     return MessageDigest.isEqual(check.getBytes(UTF_8), key.getBytes(UTF_8));
   }
 

@@ -20,7 +20,7 @@ public enum EntryNames {
   FAITHFUL("\\\\|(?<=^[A-Za-z]):(?=/)");
 
   /// Windows ignores dots and spaces at the end of a name, so `.. ` is `..` there.
-  private static final Pattern NO_NAME = Pattern.compile("[. ]*");
+  private static final Pattern ONLY_DOTS_AND_SPACES = Pattern.compile("[. ]*");
 
   private final Pattern unsafe;
 
@@ -62,7 +62,7 @@ public enum EntryNames {
     String parts = unsafe.matcher(path).replaceAll("_").substring(0, path.length() - end.length());
     String name =
         Arrays.stream(parts.split("/", -1))
-            .map(part -> NO_NAME.matcher(part).matches() ? "_" : part)
+            .map(part -> ONLY_DOTS_AND_SPACES.matcher(part).matches() ? "_" : part)
             .collect(Collectors.joining("/", "", end));
     return name.equals(path) ? path : name;
   }

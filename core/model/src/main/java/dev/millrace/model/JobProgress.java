@@ -135,8 +135,8 @@ public record JobProgress(
         job.errorInfo());
   }
 
-  public JobProgress with(JobSpread over) {
-    return with(job, Optional.of(over), notes);
+  public JobProgress with(JobSpread newSpread) {
+    return with(job, Optional.of(newSpread), notes);
   }
 
   public JobProgress with(JobInfo other) {
@@ -147,7 +147,7 @@ public record JobProgress(
     return with(job, spread, others);
   }
 
-  private JobProgress with(JobInfo other, Optional<JobSpread> over, List<String> said) {
+  private JobProgress with(JobInfo other, Optional<JobSpread> newSpread, List<String> newNotes) {
     return new JobProgress(
         other,
         revision,
@@ -161,8 +161,8 @@ public record JobProgress(
         remaining,
         stall,
         outputBytes,
-        over,
-        said);
+        newSpread,
+        newNotes);
   }
 
   /// Returns the work that volunteers have done so far, or empty if the job doesn't use volunteers.

@@ -36,7 +36,7 @@ public final class JobVersions {
 
   /// Returns the version id of the intermediate output that a stage writes for the next stage.
   public static VersionId ofStage(JobId job, int stage) {
-    return with(job.value(), field(stage + 1, 8) << STAGE_SHIFT);
+    return derive(job.value(), field(stage + 1, 8) << STAGE_SHIFT);
   }
 
   /// Returns the version id of a file that a task wrote, in a job whose result consists of files.
@@ -48,7 +48,7 @@ public final class JobVersions {
   /// @param index the file's index within this attempt, starting at 0
   public static VersionId ofFile(JobId job, int task, int attempt, int index) {
     long number = field(attempt, 8) << ATTEMPT_SHIFT | field(task, 24);
-    return with(job.value(), field(index + 1, 16) << FILE_SHIFT | number);
+    return derive(job.value(), field(index + 1, 16) << FILE_SHIFT | number);
   }
 
   /// Returns the version id of a file in a reused result, for a job that doesn't need to run.
@@ -56,7 +56,7 @@ public final class JobVersions {
   /// @param result the id that the result would have if it were a single object
   /// @param index the file's index in the result, starting at 0
   public static VersionId ofGivenFile(VersionId result, int index) {
-    return with(result.value(), field(index + 1, 16) << FILE_SHIFT);
+    return derive(result.value(), field(index + 1, 16) << FILE_SHIFT);
   }
 
   /// Whether `version` is the result id `result`, or another id derived from the same job.
@@ -100,7 +100,7 @@ public final class JobVersions {
     return value;
   }
 
-  private static VersionId with(Id128 job, long number) {
+  private static VersionId derive(Id128 job, long number) {
     return new VersionId(new Id128(job.high(), job.low() ^ number));
   }
 }

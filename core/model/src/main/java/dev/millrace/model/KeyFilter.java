@@ -15,14 +15,14 @@ public final class KeyFilter {
 
   private final List<String> include;
   private final List<String> exclude;
-  private final List<Rule> included;
-  private final List<Rule> excluded;
+  private final List<Rule> includeRules;
+  private final List<Rule> excludeRules;
 
   private KeyFilter(List<String> include, List<String> exclude) {
     this.include = List.copyOf(include);
     this.exclude = List.copyOf(exclude);
-    this.included = include.stream().map(Rule::parse).toList();
-    this.excluded = exclude.stream().map(Rule::parse).toList();
+    this.includeRules = include.stream().map(Rule::parse).toList();
+    this.excludeRules = exclude.stream().map(Rule::parse).toList();
   }
 
   /// Parses patterns as a person writes them. Fails with INVALID_ARGUMENT.
@@ -44,15 +44,15 @@ public final class KeyFilter {
   ///
   /// @param path the path of an object or file, starting at the file or folder that the user named
   public boolean accepts(String path) {
-    return (included.isEmpty() || included.stream().anyMatch(rule -> rule.matches(path)))
-        && excluded.stream().noneMatch(rule -> rule.matches(path));
+    return (includeRules.isEmpty() || includeRules.stream().anyMatch(rule -> rule.matches(path)))
+        && excludeRules.stream().noneMatch(rule -> rule.matches(path));
   }
 
   /// Whether the patterns exclude a folder and everything under it.
   ///
   /// @param folder its path, with a `/` at its end
   public boolean excludes(String folder) {
-    return excluded.stream().anyMatch(rule -> rule.matches(folder));
+    return excludeRules.stream().anyMatch(rule -> rule.matches(folder));
   }
 
   @Override
@@ -87,14 +87,14 @@ public final class KeyFilter {
 
     boolean matches(String path) {
       for (int end = path.indexOf('/'); end >= 0; end = path.indexOf('/', end + 1)) {
-        if (matchesEnd(path.substring(0, end))) {
+        if (matchesTrailingNames(path.substring(0, end))) {
           return true;
         }
       }
-      return !folders && matchesEnd(path);
+      return !folders && matchesTrailingNames(path);
     }
 
-    private boolean matchesEnd(String path) {
+    private boolean matchesTrailingNames(String path) {
       if (tied) {
         return names.matches(path);
       }

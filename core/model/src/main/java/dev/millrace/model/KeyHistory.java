@@ -20,18 +20,18 @@ public record KeyHistory(List<Listed> entries) {
     return listing.gather(
         Gatherer.<Listed, List<Listed>, KeyHistory>ofSequential(
             ArrayList::new,
-            (held, entry, next) -> {
-              boolean wanted = true;
-              if (!held.isEmpty() && !held.getFirst().key().equals(entry.key())) {
-                wanted = next.push(new KeyHistory(held));
-                held.clear();
+            (currentGroup, entry, next) -> {
+              boolean downstreamWantsMore = true;
+              if (!currentGroup.isEmpty() && !currentGroup.getFirst().key().equals(entry.key())) {
+                downstreamWantsMore = next.push(new KeyHistory(currentGroup));
+                currentGroup.clear();
               }
-              held.add(entry);
-              return wanted;
+              currentGroup.add(entry);
+              return downstreamWantsMore;
             },
-            (held, next) -> {
-              if (!held.isEmpty() && !next.isRejecting()) {
-                next.push(new KeyHistory(held));
+            (currentGroup, next) -> {
+              if (!currentGroup.isEmpty() && !next.isRejecting()) {
+                next.push(new KeyHistory(currentGroup));
               }
             }));
   }
@@ -59,7 +59,7 @@ public record KeyHistory(List<Listed> entries) {
     }
     List<Listed> trash = new ArrayList<>();
     List<Listed> markers = new ArrayList<>();
-    Set<ContentTag> live = new HashSet<>();
+    Set<ContentTag> liveContents = new HashSet<>();
     boolean deleted = false;
     for (Listed entry : entries) {
       if (entry.deleteMarker()) {
@@ -67,15 +67,15 @@ public record KeyHistory(List<Listed> entries) {
         continue;
       }
       if (!markers.isEmpty()) {
-        deleted = !live.contains(ContentTag.of(entry));
-      } else if (entry.sizeBytes() > 0 && live.contains(ContentTag.of(entry))) {
+        deleted = !liveContents.contains(ContentTag.of(entry));
+      } else if (entry.sizeBytes() > 0 && liveContents.contains(ContentTag.of(entry))) {
         deleted = false;
       }
       if (deleted) {
         trash.addAll(markers);
         trash.add(entry);
       } else {
-        live.add(ContentTag.of(entry));
+        liveContents.add(ContentTag.of(entry));
       }
       markers.clear();
     }

@@ -8,7 +8,8 @@ import java.util.stream.Stream;
 
 /// Treats keys as file paths. A folder path is either empty or ends with `/`.
 public final class KeyPaths {
-  private static final Pattern ENDING = Pattern.compile("(?<=[^/])\\.\\w{1,5}(?:\\.gz|\\.zst)?$");
+  private static final Pattern EXTENSION =
+      Pattern.compile("(?<=[^/])\\.\\w{1,5}(?:\\.gz|\\.zst)?$");
 
   private KeyPaths() {}
 
@@ -53,7 +54,7 @@ public final class KeyPaths {
 
   /// Returns the path without its file extension or trailing `/`.
   public static String stem(String path) {
-    Matcher ending = ENDING.matcher(path);
+    Matcher ending = EXTENSION.matcher(path);
     return path.substring(
         0, path.endsWith("/") ? path.length() - 1 : ending.find() ? ending.start() : path.length());
   }

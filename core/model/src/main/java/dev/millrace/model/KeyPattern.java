@@ -101,30 +101,32 @@ public final class KeyPattern {
   public boolean matches(String candidate) {
     int[] characters = candidate.codePoints().toArray();
     int length = characters.length;
-    // Dynamic programming, from the last part of the pattern to the first. `rest`[j] is true if the
-    // parts after the current one match the candidate from position j on.
-    boolean[] rest = new boolean[length + 1];
-    rest[length] = true;
+    // Dynamic programming, from the last part of the pattern to the first. `laterPartsMatch`[j] is
+    // true if the parts after the current one match the candidate from position j on.
+    boolean[] laterPartsMatch = new boolean[length + 1];
+    laterPartsMatch[length] = true;
     for (int i = parts.size() - 1; i >= 0; i--) {
-      boolean[] from = new boolean[length + 1];
+      boolean[] thisPartMatches = new boolean[length + 1];
       boolean folderFollows = false;
       for (int j = length; j >= 0; j--) {
-        boolean more = j < length;
-        from[j] =
+        boolean hasCharacter = j < length;
+        thisPartMatches[j] =
             switch (parts.get(i)) {
-              case Literal(int c) -> more && characters[j] == c && rest[j + 1];
-              case Wild.ONE -> more && characters[j] != '/' && rest[j + 1];
-              case Wild.NAME -> rest[j] || (more && characters[j] != '/' && from[j + 1]);
-              case Wild.ALL -> rest[j] || (more && from[j + 1]);
+              case Literal(int c) -> hasCharacter && characters[j] == c && laterPartsMatch[j + 1];
+              case Wild.ONE -> hasCharacter && characters[j] != '/' && laterPartsMatch[j + 1];
+              case Wild.NAME ->
+                  laterPartsMatch[j]
+                      || (hasCharacter && characters[j] != '/' && thisPartMatches[j + 1]);
+              case Wild.ALL -> laterPartsMatch[j] || (hasCharacter && thisPartMatches[j + 1]);
               case Wild.FOLDERS -> {
-                folderFollows |= more && characters[j] == '/' && rest[j + 1];
-                yield rest[j] || folderFollows;
+                folderFollows |= hasCharacter && characters[j] == '/' && laterPartsMatch[j + 1];
+                yield laterPartsMatch[j] || folderFollows;
               }
             };
       }
-      rest = from;
+      laterPartsMatch = thisPartMatches;
     }
-    return rest[0];
+    return laterPartsMatch[0];
   }
 
   @Override

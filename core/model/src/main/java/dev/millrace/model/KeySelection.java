@@ -116,14 +116,14 @@ public final class KeySelection {
 
   /// Whether the selection selects the object with this key.
   public boolean selects(String key) {
-    return names(key) && filter.accepts(path(key));
+    return nameMatches(key) && filter.accepts(path(key));
   }
 
-  private boolean names(String key) {
+  private boolean nameMatches(String key) {
     if (pattern.isPresent()) {
       // `d/*` selects the contents of the folder, but not the folder marker `d/`.
       return (!under() && (!key.endsWith("/") || name.endsWith("**")) && pattern.get().matches(key))
-          || ((under() || reach == Reach.TREE) && folder(key).isPresent());
+          || ((under() || reach == Reach.TREE) && matchingFolder(key).isPresent());
     }
     if (under()) {
       return key.startsWith(name);
@@ -133,10 +133,10 @@ public final class KeySelection {
   }
 
   /// The first folder above `key` that the pattern matches, without the `/` after it.
-  private Optional<String> folder(String key) {
-    KeyPattern wanted = pattern.orElseThrow();
+  private Optional<String> matchingFolder(String key) {
+    KeyPattern keyPattern = pattern.orElseThrow();
     for (int end = key.indexOf('/'); end >= 0; end = key.indexOf('/', end + 1)) {
-      if (wanted.matches(key.substring(0, end))) {
+      if (keyPattern.matches(key.substring(0, end))) {
         return Optional.of(key.substring(0, end));
       }
     }
@@ -170,9 +170,9 @@ public final class KeySelection {
     if (pattern.isEmpty()) {
       from = key.equals(name) ? key.length() : under() ? name.length() : name.length() + 1;
     } else if (under()) {
-      from = folder(key).map(String::length).orElse(0) + 1;
+      from = matchingFolder(key).map(String::length).orElse(0) + 1;
     } else {
-      from = folder(key).map(String::length).orElse(key.length());
+      from = matchingFolder(key).map(String::length).orElse(key.length());
     }
     int slash = key.indexOf('/', from);
     return slash < 0 ? key : key.substring(0, slash + 1);

@@ -28,8 +28,8 @@ public record OutputSourceMetadata(int input, int files) {
 
   /// Returns the metadata for a copy of a file. A job's output keeps its mark, regardless of the
   /// metadata that the caller requested.
-  public static Map<String, String> ofCopy(Stored source, Map<String, String> wanted) {
-    Map<String, String> metadata = new HashMap<>(wanted);
+  public static Map<String, String> ofCopy(Stored source, Map<String, String> requestedMetadata) {
+    Map<String, String> metadata = new HashMap<>(requestedMetadata);
     if (source.producer().isPresent()) {
       metadata.compute(NAME, (_, _) -> source.metadata().get(NAME));
     }

@@ -23,7 +23,7 @@ public record Overwrite(Mode mode, Optional<Long> cutoff, Optional<JobId> rerunO
   public static final Overwrite ALWAYS = of(Mode.ALWAYS);
 
   private static final String NOTE = "replaced what was saved while the job was running: ";
-  private static final int NAMED_FILES = 3;
+  private static final int MAX_FILES_IN_MESSAGE = 3;
 
   /// The files that may be replaced.
   public enum Mode {
@@ -104,19 +104,21 @@ public record Overwrite(Mode mode, Optional<Long> cutoff, Optional<JobId> rerunO
 
   /// The PRECONDITION_FAILED error for these conflicting files.
   public MillraceException refusal(List<StoredVersion> files) {
-    boolean one = files.size() == 1;
+    boolean singleFile = files.size() == 1;
     boolean changed = cutoff.orElse(0L) > 0 && files.getFirst().sequence() > cutoff.orElseThrow();
     return new MillraceException(
         ErrorCode.PRECONDITION_FAILED,
         "%s %s: %s, and the job may not replace %s: move or rename %s"
             .formatted(
-                one ? "output" : "outputs",
+                singleFile ? "output" : "outputs",
                 names(files),
                 changed
-                    ? "someone saved " + (one ? "this file" : "these files") + " in the meantime"
-                    : one ? "a file with this name exists" : "files with these names exist",
-                one ? "it" : "them",
-                one ? "that file" : "those files"));
+                    ? "someone saved "
+                        + (singleFile ? "this file" : "these files")
+                        + " in the meantime"
+                    : singleFile ? "a file with this name exists" : "files with these names exist",
+                singleFile ? "it" : "them",
+                singleFile ? "that file" : "those files"));
   }
 
   /// The note for a job that has replaced these files although they had changed.
@@ -139,7 +141,7 @@ public record Overwrite(Mode mode, Optional<Long> cutoff, Optional<JobId> rerunO
   public static String names(List<StoredVersion> files) {
     List<String> first =
         files.stream()
-            .limit(NAMED_FILES)
+            .limit(MAX_FILES_IN_MESSAGE)
             .map(file -> "'" + Text.printable(file.bucket() + "/" + file.key()) + "'")
             .toList();
     int more = files.size() - first.size();

@@ -15,8 +15,8 @@ public final class PartsDigest extends BlockInput {
 
   private final InputStream source;
   private final List<Long> partBytes;
-  private final MessageDigest part = Digests.md5();
-  private final MessageDigest ofParts = Digests.md5();
+  private final MessageDigest partDigest = Digests.md5();
+  private final MessageDigest combinedDigest = Digests.md5();
   private int partIndex;
   private long inPartBytes;
 
@@ -40,7 +40,7 @@ public final class PartsDigest extends BlockInput {
         partIndex < partBytes.size() ? partBytes.get(partIndex) - inPartBytes : Long.MAX_VALUE;
     int count = source.read(target, offset, (int) Math.min(length, leftBytes));
     if (count > 0) {
-      part.update(target, offset, count);
+      partDigest.update(target, offset, count);
       inPartBytes += count;
       if (count == leftBytes) {
         endPart();
@@ -50,7 +50,7 @@ public final class PartsDigest extends BlockInput {
   }
 
   private void endPart() {
-    ofParts.update(part.digest());
+    combinedDigest.update(partDigest.digest());
     inPartBytes = 0;
     partIndex++;
   }
@@ -58,11 +58,11 @@ public final class PartsDigest extends BlockInput {
   /// Returns the ETag of the bytes that were read. Call this only once.
   public String finish() {
     if (partBytes.isEmpty()) {
-      return Text.hex(part.digest());
+      return Text.hex(partDigest.digest());
     }
     if (inPartBytes > 0) {
       endPart();
     }
-    return Text.hex(ofParts.digest()) + "-" + partIndex;
+    return Text.hex(combinedDigest.digest()) + "-" + partIndex;
   }
 }

@@ -109,8 +109,8 @@ public sealed interface Program {
       implements Program {
     public Executable {
       shipped = List.copyOf(shipped);
-      check("command", command);
-      reduce.ifPresent(text -> check("reduce command", text));
+      requireValidCommand("command", command);
+      reduce.ifPresent(text -> requireValidCommand("reduce command", text));
     }
 
     /// Creates an executable with the default settings.
@@ -151,7 +151,7 @@ public sealed interface Program {
       return new Executable(command, lines, reduce, files, shipped, settings);
     }
 
-    private static void check(String what, String text) {
+    private static void requireValidCommand(String what, String text) {
       if (text.isBlank() || text.indexOf('\0') >= 0) {
         throw MillraceException.invalid(
             "%s: %s: write a shell command"

@@ -236,74 +236,74 @@ public record ProgramSettings(
   }
 
   public ProgramSettings withEach(boolean other) {
-    return changed(draft -> draft.each = other);
+    return copyWith(draft -> draft.each = other);
   }
 
   public ProgramSettings withEnvironment(Map<String, String> other) {
-    return changed(draft -> draft.environment = other);
+    return copyWith(draft -> draft.environment = other);
   }
 
   public ProgramSettings withOkStatuses(List<Integer> other) {
-    return changed(draft -> draft.okStatuses = other);
+    return copyWith(draft -> draft.okStatuses = other);
   }
 
   public ProgramSettings withUnpack(boolean other) {
-    return changed(draft -> draft.unpack = other);
+    return copyWith(draft -> draft.unpack = other);
   }
 
   public ProgramSettings withKeepHeader(boolean other) {
-    return changed(draft -> draft.keepHeader = other);
+    return copyWith(draft -> draft.keepHeader = other);
   }
 
   public ProgramSettings withAsFile(boolean other) {
-    return changed(draft -> draft.asFile = other);
+    return copyWith(draft -> draft.asFile = other);
   }
 
   public ProgramSettings withFiles(List<WithFiles> other) {
-    return changed(draft -> draft.with = other);
+    return copyWith(draft -> draft.with = other);
   }
 
   public ProgramSettings withHeaderPrefix(String other) {
-    return changed(draft -> draft.headerPrefix = other);
+    return copyWith(draft -> draft.headerPrefix = other);
   }
 
   public ProgramSettings withKeepBraces(boolean other) {
-    return changed(draft -> draft.keepBraces = other);
+    return copyWith(draft -> draft.keepBraces = other);
   }
 
   public ProgramSettings withCompanions(CompanionRule other) {
-    return changed(draft -> draft.companions = other);
+    return copyWith(draft -> draft.companions = other);
   }
 
   public ProgramSettings withEnvironmentArchive(Optional<ObjectRef> other) {
-    return changed(draft -> draft.environmentArchive = other);
+    return copyWith(draft -> draft.environmentArchive = other);
   }
 
   public ProgramSettings withRows(boolean other) {
-    return changed(draft -> draft.rows = other);
+    return copyWith(draft -> draft.rows = other);
   }
 
   public ProgramSettings withByKey(boolean other) {
-    return changed(draft -> draft.byKey = other);
+    return copyWith(draft -> draft.byKey = other);
   }
 
   public ProgramSettings withKeySeparator(String other) {
-    return changed(draft -> draft.keySeparator = other);
+    return copyWith(draft -> draft.keySeparator = other);
   }
 
   public ProgramSettings withOutputExtension(String other) {
-    return changed(draft -> draft.outputExtension = other);
+    return copyWith(draft -> draft.outputExtension = other);
   }
 
   public ProgramSettings withCallGroup(String other) {
-    return changed(draft -> draft.callGroup = other);
+    return copyWith(draft -> draft.callGroup = other);
   }
 
   public ProgramSettings withStep(Optional<Step> other) {
-    return changed(draft -> draft.step = other);
+    return copyWith(draft -> draft.step = other);
   }
 
-  private ProgramSettings changed(Consumer<Draft> change) {
+  private ProgramSettings copyWith(Consumer<Draft> change) {
     Draft draft = new Draft();
     change.accept(draft);
     return new ProgramSettings(

@@ -88,8 +88,9 @@ public record Provenance(
         program, result, reusedFrom, tookFrom, computedBy, notLimited, volunteers, notes);
   }
 
-  public Provenance withNotLimited(List<String> lacking) {
-    return new Provenance(program, result, reusedFrom, tookFrom, nodes, lacking, volunteers, notes);
+  public Provenance withNotLimited(List<String> unenforcedLimits) {
+    return new Provenance(
+        program, result, reusedFrom, tookFrom, nodes, unenforcedLimits, volunteers, notes);
   }
 
   public Provenance with(VolunteerWork work) {

@@ -13,10 +13,10 @@ import java.util.Optional;
 ///
 /// @param volume the volume's id as it appears in the catalog and in manifests
 public record Shard(VolumeId volume, StoragePolicy.Erasure policy, int index) {
-  private static final int INDEX_AT = 48;
-  private static final int DATA_AT = 56;
-  private static final int PARITY_AT = 60;
-  private static final long VOLUME_MASK = (1L << INDEX_AT) - 1;
+  private static final int INDEX_SHIFT = 48;
+  private static final int DATA_SHIFT = 56;
+  private static final int PARITY_SHIFT = 60;
+  private static final long VOLUME_MASK = (1L << INDEX_SHIFT) - 1;
 
   public Shard {
     Check.that(
@@ -31,9 +31,9 @@ public record Shard(VolumeId volume, StoragePolicy.Erasure policy, int index) {
   /// holds whole chunks.
   public static Optional<Shard> in(VolumeId stored) {
     long number = stored.value();
-    int parity = (int) (number >>> PARITY_AT);
-    int data = (int) (number >>> DATA_AT & 0xf) + 1;
-    int index = (int) (number >>> INDEX_AT & 0xff);
+    int parity = (int) (number >>> PARITY_SHIFT);
+    int data = (int) (number >>> DATA_SHIFT & 0xf) + 1;
+    int index = (int) (number >>> INDEX_SHIFT & 0xff);
     return parity == 0
             || parity > StoragePolicy.Erasure.MOST_PARITY
             || index >= data + parity
@@ -59,9 +59,9 @@ public record Shard(VolumeId volume, StoragePolicy.Erasure policy, int index) {
   /// Returns the id of the local volume in which a node keeps these shards.
   public VolumeId stored() {
     return new VolumeId(
-        (long) policy.parity() << PARITY_AT
-            | (policy.data() - 1L) << DATA_AT
-            | (long) index << INDEX_AT
+        (long) policy.parity() << PARITY_SHIFT
+            | (policy.data() - 1L) << DATA_SHIFT
+            | (long) index << INDEX_SHIFT
             | volume.value());
   }
 }

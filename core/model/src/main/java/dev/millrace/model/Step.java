@@ -66,7 +66,7 @@ public record Step(
   /// @param writable whether the step may change it
   public record Bind(String path, BucketName bucket, String key, boolean writable) {
     public Bind {
-      path = absolute("bind", path);
+      path = normalizeAbsolutePath("bind", path);
       if (path.equals("/")) {
         throw invalid("bind '/'", "it would hide the image: choose another path");
       }
@@ -107,11 +107,13 @@ public record Step(
     variables = Collections.unmodifiableMap(new TreeMap<>(variables));
     variables.forEach(Step::checkVariable);
     workingDirectory =
-        workingDirectory.isEmpty() ? "" : absolute("working directory", workingDirectory);
+        workingDirectory.isEmpty()
+            ? ""
+            : normalizeAbsolutePath("working directory", workingDirectory);
     binds = binds.stream().distinct().sorted(Comparator.comparing(Bind::path)).toList();
     temporaryDirectories =
         temporaryDirectories.stream()
-            .map(path -> absolute("temporary directory", path))
+            .map(path -> normalizeAbsolutePath("temporary directory", path))
             .distinct()
             .toList();
     checkMounts(binds, temporaryDirectories);
@@ -187,42 +189,42 @@ public record Step(
   }
 
   public Step withName(String other) {
-    return changed(draft -> draft.name = other);
+    return copyWith(draft -> draft.name = other);
   }
 
   public Step withRun(String other) {
-    return changed(draft -> draft.run = other);
+    return copyWith(draft -> draft.run = other);
   }
 
   public Step withEntrypoint(List<String> other) {
-    return changed(draft -> draft.entrypoint = Optional.of(other));
+    return copyWith(draft -> draft.entrypoint = Optional.of(other));
   }
 
   public Step withVariables(Map<String, String> other) {
-    return changed(draft -> draft.variables = other);
+    return copyWith(draft -> draft.variables = other);
   }
 
   public Step withWorkingDirectory(String other) {
-    return changed(draft -> draft.workingDirectory = other);
+    return copyWith(draft -> draft.workingDirectory = other);
   }
 
   public Step withStdin(ObjectRef other) {
-    return changed(draft -> draft.stdin = Optional.of(other));
+    return copyWith(draft -> draft.stdin = Optional.of(other));
   }
 
   public Step withBinds(List<Bind> other) {
-    return changed(draft -> draft.binds = other);
+    return copyWith(draft -> draft.binds = other);
   }
 
   public Step withTemporaryDirectories(List<String> other) {
-    return changed(draft -> draft.temporaryDirectories = other);
+    return copyWith(draft -> draft.temporaryDirectories = other);
   }
 
   public Step withLeaseSeconds(int other) {
-    return changed(draft -> draft.leaseSeconds = other);
+    return copyWith(draft -> draft.leaseSeconds = other);
   }
 
-  private Step changed(Consumer<Draft> change) {
+  private Step copyWith(Consumer<Draft> change) {
     Draft draft = new Draft();
     change.accept(draft);
     return new Step(
@@ -283,7 +285,7 @@ public record Step(
   }
 
   /// Checks an absolute path, and removes repeated and trailing slashes.
-  private static String absolute(String what, String path) {
+  private static String normalizeAbsolutePath(String what, String path) {
     List<String> names = Stream.of(path.split("/")).filter(name -> !name.isEmpty()).toList();
     if (!path.startsWith("/")
         || path.length() > MAX_PATH_CHARS

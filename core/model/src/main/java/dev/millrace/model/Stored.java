@@ -34,8 +34,9 @@ public record Stored(
     metadata = Map.copyOf(metadata);
     Check.that(sizeBytes >= 0, "size %d", sizeBytes);
     if (content instanceof Content.Chunked chunked) {
-      long named = chunked.manifest().sizeBytes();
-      Check.that(named == sizeBytes, "manifest of %d bytes for %d", named, sizeBytes);
+      long manifestBytes = chunked.manifest().sizeBytes();
+      Check.that(
+          manifestBytes == sizeBytes, "manifest of %d bytes for %d", manifestBytes, sizeBytes);
     }
     int metadataBytes = 0;
     for (Map.Entry<String, String> entry : metadata.entrySet()) {

@@ -43,15 +43,15 @@ public record TaskLimits(
           TimeUnit.MINUTES.toMillis(10));
 
   public TaskLimits {
-    check("memory", memoryBytes, MIN_MEMORY_BYTES, MAX_BYTES, "bytes");
-    check("processes", processes, 1, MAX_PROCESSES, "processes");
-    check("cores", milliCores, 10, 1000L * MAX_CORES, "thousandths of a core");
-    check("scratch", scratchBytes, 0, MAX_BYTES, "bytes");
-    check("output", outputBytes, 0, MAX_BYTES, "bytes");
-    check("time", timeMillis, 1, MAX_MILLIS, "milliseconds");
+    requireInRange("memory", memoryBytes, MIN_MEMORY_BYTES, MAX_BYTES, "bytes");
+    requireInRange("processes", processes, 1, MAX_PROCESSES, "processes");
+    requireInRange("cores", milliCores, 10, 1000L * MAX_CORES, "thousandths of a core");
+    requireInRange("scratch", scratchBytes, 0, MAX_BYTES, "bytes");
+    requireInRange("output", outputBytes, 0, MAX_BYTES, "bytes");
+    requireInRange("time", timeMillis, 1, MAX_MILLIS, "milliseconds");
   }
 
-  private static void check(String what, long value, long least, long most, String unit) {
+  private static void requireInRange(String what, long value, long least, long most, String unit) {
     if (value < least || value > most) {
       throw MillraceException.invalid(
           "limit on %s: %s: choose from %s to %s %s".formatted(what, value, least, most, unit));

@@ -39,11 +39,11 @@ public final class BufferPool {
     LARGE(64, 7.5);
 
     private final int frames;
-    private final double tenths;
+    private final double budgetTenths;
 
-    Size(int frames, double tenths) {
+    Size(int frames, double budgetTenths) {
       this.frames = frames;
-      this.tenths = tenths;
+      this.budgetTenths = budgetTenths;
     }
 
     public int frames() {
@@ -69,7 +69,7 @@ public final class BufferPool {
     }
 
     private long ceiling(long budgetBytes) {
-      return (long) (budgetBytes * tenths / 10);
+      return (long) (budgetBytes * budgetTenths / 10);
     }
 
     /// The smallest size with room for this many frames.
@@ -181,9 +181,9 @@ public final class BufferPool {
     mostLentBytes = Math.max(mostLentBytes, lentBytes);
     while (!idle(size).isEmpty()) {
       idleBytes -= size.bytes();
-      byte[] ready = idle(size).pop().get();
-      if (ready != null) {
-        return Optional.of(ready);
+      byte[] idleBuffer = idle(size).pop().get();
+      if (idleBuffer != null) {
+        return Optional.of(idleBuffer);
       }
     }
     // Drop idle buffers of other sizes, largest first, to stay within the budget.

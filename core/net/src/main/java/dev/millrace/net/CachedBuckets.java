@@ -12,7 +12,7 @@ import java.time.Duration;
 /// because policy changes and bucket deletions are acknowledged only after [#awaitExpiry].
 /// Thread-safe.
 public final class CachedBuckets implements Catalog {
-  private static final Duration KEPT_FOR = Duration.ofMillis(500);
+  private static final Duration CACHE_LIFETIME = Duration.ofMillis(500);
 
   private final Catalog catalog;
   private final ExpiringCache<CatalogQuery.GetBucket, Bucket> rows;
@@ -20,12 +20,12 @@ public final class CachedBuckets implements Catalog {
   /// @param catalog the underlying catalog, which this wrapper doesn't close
   public CachedBuckets(Catalog catalog, Clock clock) {
     this.catalog = catalog;
-    this.rows = new ExpiringCache<>(clock, KEPT_FOR);
+    this.rows = new ExpiringCache<>(clock, CACHE_LIFETIME);
   }
 
   /// Waits until every bucket row that any node cached before this call has expired.
   public static void awaitExpiry() {
-    Waits.pause("bucket", KEPT_FOR);
+    Waits.pause("bucket", CACHE_LIFETIME);
   }
 
   @Override

@@ -9,7 +9,7 @@ public final class CallProgress {
   private volatile long longestNanos;
 
   /// Records that the call has made progress.
-  public void note() {
+  public void recordProgress() {
     longestNanos = longestSilenceNanos();
     restart();
   }
@@ -31,7 +31,7 @@ public final class CallProgress {
   }
 
   /// The time from the start to the last progress.
-  long movingNanos() {
+  long nanosUntilLastProgress() {
     return lastNanos - startNanos;
   }
 }

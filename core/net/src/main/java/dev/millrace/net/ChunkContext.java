@@ -38,16 +38,16 @@ public record ChunkContext(
   }
 
   /// The time remaining for the call to make further progress, or zero if it has timed out.
-  public Duration left() {
+  public Duration timeLeft() {
     return Duration.ofNanos(
-        Math.max(0, deadlineNanos + progress.movingNanos() - Clock.system().nanoTime()));
+        Math.max(0, deadlineNanos + progress.nanosUntilLastProgress() - Clock.system().nanoTime()));
   }
 
   /// Rejects a call that its caller has stopped waiting for.
   ///
   /// @throws MillraceException TIMEOUT if the deadline has passed
   public void checkDeadline() {
-    if (left().isZero()) {
+    if (timeLeft().isZero()) {
       throw new MillraceException(
           ErrorCode.TIMEOUT,
           "chunk: the call came after its deadline: call again with a later one");

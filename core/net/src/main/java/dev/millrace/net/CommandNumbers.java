@@ -11,7 +11,7 @@ final class CommandNumbers {
   private final Id128 session;
 
   @GuardedBy("this")
-  private long last;
+  private long lastAssigned;
 
   /// The lowest number still awaiting a response. It exceeds `last` if all commands have completed.
   @GuardedBy("this")
@@ -28,24 +28,24 @@ final class CommandNumbers {
   /// Returns the id for a new command. Blocks while the oldest outstanding command is
   /// [CommandId#WINDOW] numbers behind.
   synchronized CommandId next() throws InterruptedException {
-    while (last + 1 - lowestPending >= CommandId.WINDOW) {
+    while (lastAssigned + 1 - lowestPending >= CommandId.WINDOW) {
       wait();
     }
-    last++;
-    return new CommandId(session, last, lowestPending);
+    lastAssigned++;
+    return new CommandId(session, lastAssigned, lowestPending);
   }
 
   /// Notes that a command won't be sent again.
   synchronized void completed(CommandId id) {
-    completed.set(place(id.number()));
-    while (completed.get(place(lowestPending))) {
-      completed.clear(place(lowestPending));
+    completed.set(bitIndex(id.number()));
+    while (completed.get(bitIndex(lowestPending))) {
+      completed.clear(bitIndex(lowestPending));
       lowestPending++;
     }
     notifyAll();
   }
 
-  private static int place(long number) {
+  private static int bitIndex(long number) {
     return (int) (number % CommandId.WINDOW);
   }
 }

@@ -92,8 +92,10 @@ public final class CommandSender {
       return known;
     }
     int sessions = master.query(new CatalogQuery.CountSessions());
-    CommandNumbers begun = new CommandNumbers(new Id128(sessions, ids.random64()));
-    return session.compareAndSet(known, begun) ? begun : Objects.requireNonNull(session.get());
+    CommandNumbers newSession = new CommandNumbers(new Id128(sessions, ids.random64()));
+    return session.compareAndSet(known, newSession)
+        ? newSession
+        : Objects.requireNonNull(session.get());
   }
 
   private <R> R execute(CommandNumbers numbers, CatalogCommand<R> command, long endNanos) {
@@ -104,16 +106,16 @@ public final class CommandSender {
         try {
           return master.execute(id, command, Duration.ofNanos(endNanos - clock.nanoTime()));
         } catch (MillraceException e) {
-          boolean refused = CatalogMaster.isOutcome(e);
+          boolean isFinalOutcome = CatalogMaster.isOutcome(e);
           inDoubt |= Catalog.inDoubt(e);
-          if (refused || !inDoubt || e.code() == ErrorCode.INTERRUPTED) {
+          if (isFinalOutcome || !inDoubt || e.code() == ErrorCode.INTERRUPTED) {
             throw e;
           }
-          boolean late = clock.nanoTime() + pause.toNanos() >= endNanos;
-          if (late || closed || e.code() == ErrorCode.NO_SUCH_SESSION) {
+          boolean outOfTime = clock.nanoTime() + pause.toNanos() >= endNanos;
+          if (outOfTime || closed || e.code() == ErrorCode.NO_SUCH_SESSION) {
             throw noResponseError(e);
           }
-          rest();
+          pauseBeforeRetry();
         }
       }
     } finally {
@@ -131,7 +133,7 @@ public final class CommandSender {
   }
 
   /// Pauses before a retry, because there is no notification when a master becomes available again.
-  private void rest() {
+  private void pauseBeforeRetry() {
     try {
       Thread.sleep(pause);
     } catch (InterruptedException e) {

@@ -19,7 +19,7 @@ public final class ExpiringCache<K, V> {
   private record Entry<V>(V value, long sinceNanos, long generation, AtomicBoolean renewing) {
     /// Whether the caller may use the cached value. In the last quarter of its lifetime, the first
     /// caller gets false and refreshes it.
-    boolean serves(long nowNanos, long lifetimeNanos) {
+    boolean tryUse(long nowNanos, long lifetimeNanos) {
       long age = nowNanos - sinceNanos;
       return age < lifetimeNanos / 4 * 3 || (age < lifetimeNanos && renewing.getAndSet(true));
     }
@@ -45,7 +45,7 @@ public final class ExpiringCache<K, V> {
     Entry<V> entry = entries.get(key);
     return entry != null
             && entry.generation == generation.get()
-            && entry.serves(clock.nanoTime(), lifetimeNanos)
+            && entry.tryUse(clock.nanoTime(), lifetimeNanos)
         ? entry.value
         : reload(key, read);
   }
@@ -55,12 +55,12 @@ public final class ExpiringCache<K, V> {
     // A query may reuse the request's earlier read barrier (its check that the catalog replica is
     // up to date). The value is then as old as that barrier.
     long sinceNanos = clock.nanoTime() - ReadScope.lagNanos();
-    long present = generation.get();
+    long currentGeneration = generation.get();
     V value = ReadScope.call(() -> read.apply(key));
     if (entries.size() >= MAX_ENTRIES) {
       entries.clear();
     }
-    entries.put(key, new Entry<>(value, sinceNanos, present, new AtomicBoolean()));
+    entries.put(key, new Entry<>(value, sinceNanos, currentGeneration, new AtomicBoolean()));
     return value;
   }
 

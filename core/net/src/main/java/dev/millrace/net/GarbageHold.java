@@ -18,13 +18,14 @@ public final class GarbageHold {
 
   /// Wraps `others` so that all chunks count as being read while a backup has the hold.
   ///
-  /// @param full whether a disk needs the space. If so, the hold is ignored, and the backup starts
-  ///   a new snapshot when it finds a chunk missing
-  public static ChunkReaders wrap(ChunkReaders others, Catalog catalog, BooleanSupplier full) {
+  /// @param diskNeedsSpace whether a disk needs the space. If so, the hold is ignored, and the
+  ///   backup starts a new snapshot when it finds a chunk missing
+  public static ChunkReaders wrap(
+      ChunkReaders others, Catalog catalog, BooleanSupplier diskNeedsSpace) {
     return chunks ->
         !chunks.isEmpty()
                 && catalog.query(new CatalogQuery.GetRecord(KIND, KEY)).isPresent()
-                && !full.getAsBoolean()
+                && !diskNeedsSpace.getAsBoolean()
             ? Set.copyOf(chunks)
             : others.among(chunks);
   }

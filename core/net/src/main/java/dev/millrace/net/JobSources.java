@@ -40,7 +40,7 @@ public final class JobSources {
   /// Whether a version that a job has read is still stored, under any name.
   public static boolean isStored(Catalog catalog, ObjectRef version) {
     return Failures.tolerating(
-        Failures.USER_ERRORS, () -> accepted(catalog, version, JobSources::input));
+        Failures.USER_ERRORS, () -> findFollowingMoves(catalog, version, JobSources::input));
   }
 
   /// Finds a version that an accepted job refers to, even if it has since been moved. Don't use
@@ -48,17 +48,17 @@ public final class JobSources {
   /// the request.
   ///
   /// @param lookup one of this class's lookup methods, such as `input`
-  public static StoredVersion accepted(
+  public static StoredVersion findFollowingMoves(
       Catalog catalog, ObjectRef ref, BiFunction<Catalog, ObjectRef, StoredVersion> lookup) {
     for (ObjectRef tried = ref; ; ) {
       try {
         return lookup.apply(catalog, tried);
       } catch (MillraceException e) {
-        ObjectRef present = e.code().kind() == ErrorCode.Kind.USER ? present(catalog, ref) : tried;
-        if (present.equals(tried)) {
+        ObjectRef renamed = e.code().kind() == ErrorCode.Kind.USER ? present(catalog, ref) : tried;
+        if (renamed.equals(tried)) {
           throw e;
         }
-        tried = present;
+        tried = renamed;
       }
     }
   }

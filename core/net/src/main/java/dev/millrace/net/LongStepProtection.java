@@ -13,13 +13,13 @@ import java.time.Duration;
 /// after a day. See decision 255.
 public final class LongStepProtection {
   /// Half the age at which orphans are deleted, which leaves a wide margin for clock errors.
-  private static final Duration LONG = Duration.ofHours(12);
+  private static final Duration LONG_RUNNING_AGE = Duration.ofHours(12);
 
   private LongStepProtection() {}
 
   /// Whether any unfinished step is so old that the deletion of orphans must be postponed.
   public static boolean areRunning(Catalog catalog, Clock clock) {
-    long acceptedBefore = clock.currentMillis() - LONG.toMillis();
+    long acceptedBefore = clock.currentMillis() - LONG_RUNNING_AGE.toMillis();
     return Page.<Job>stream(last ->
             catalog.query(
                 new CatalogQuery.FindJobs(

@@ -19,7 +19,7 @@ public interface LostChunks {
   LostChunks NONE =
       new LostChunks() {
         @Override
-        public boolean possible() {
+        public boolean anyMayBeLost() {
           return false;
         }
 
@@ -30,7 +30,7 @@ public interface LostChunks {
       };
 
   /// False when [#among] would find nothing, so that a caller need not look its chunks up.
-  boolean possible();
+  boolean anyMayBeLost();
 
   /// The chunks that have no good copy, or too few shards, on the disks that are present.
   Set<ChunkId> among(List<Extent> chunks);

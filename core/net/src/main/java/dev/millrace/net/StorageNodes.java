@@ -29,7 +29,7 @@ public interface StorageNodes {
   }
 
   /// Returns the node's reachability as currently known to this process. Does not block.
-  default Reachability reach(NodeId node) {
+  default Reachability reachability(NodeId node) {
     return Reachability.SELF;
   }
 
@@ -46,7 +46,7 @@ public interface StorageNodes {
   /// Whether all members of a volume are [Reachability#SELF].
   default boolean allHere(Volume volume) {
     for (NodeId member : volume.members()) {
-      if (reach(member) != Reachability.SELF) {
+      if (reachability(member) != Reachability.SELF) {
         return false;
       }
     }
@@ -59,7 +59,7 @@ public interface StorageNodes {
   ///   [Reachability#SELF]
   default ChunkContext context(NodeId node, long epoch, long timeoutNanos) {
     Duration timeout = Clock.system().stretch(Duration.ofNanos(timeoutNanos));
-    return reach(node) == Reachability.SELF
+    return reachability(node) == Reachability.SELF
         ? ChunkContext.of(epoch)
         : new ChunkContext(Clock.system().nanoTime() + timeout.toNanos(), epoch);
   }

@@ -49,7 +49,7 @@ public interface VolumeLeases {
   ///
   /// @throws MillraceException INVALID_ARGUMENT on a standalone node; PRECONDITION_FAILED if the
   ///   cluster is too small
-  default void admit(StoragePolicy policy) {
+  default void requireSupported(StoragePolicy policy) {
     if (policy instanceof StoragePolicy.Erasure) {
       throw MillraceException.invalid(
           "policy %s: it needs a cluster of %s machines, but this is a standalone node: start one with 'millrace up --cluster', or choose replicated(1)"

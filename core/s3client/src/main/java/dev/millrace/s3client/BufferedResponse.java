@@ -19,7 +19,7 @@ public record BufferedResponse(
     Bytes body, Optional<ErrorResponse> errorResponse, Map<String, String> headers) {
   /// Whether the response comes from MinIO. Several headers are checked, because a proxy replaces
   /// `Server` but passes on the others.
-  public boolean ofMinio() {
+  public boolean isFromMinio() {
     return headers.getOrDefault("server", "").startsWith("MinIO")
         || headers.getOrDefault("x-amz-id-2", "").matches("[0-9a-f]{64}")
         || headers.getOrDefault("content-security-policy", "").equals("block-all-mixed-content")

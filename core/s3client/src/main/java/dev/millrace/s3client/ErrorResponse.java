@@ -50,7 +50,7 @@ public record ErrorResponse(
   }
 
   /// Whether the error only means that a bucket setting, or a version's lock, isn't set.
-  public boolean unset() {
+  public boolean meansNotConfigured() {
     return code.matches("NoSuch(?!(Bucket|Key|Version)$).+|.+NotFound(Error)?");
   }
 

@@ -36,15 +36,15 @@ public record ObjectListing(
 
   /// Groups the entries by key, and passes each group to `action` once it is complete.
   ///
-  /// @param begin creates an empty group for a key
+  /// @param newGroup creates an empty group for a key
   /// @param add adds an entry to its group
   public <K> void forEachKey(
-      Function<String, K> begin, BiConsumer<K, ListedVersion> add, Consumer<K> action) {
+      Function<String, K> newGroup, BiConsumer<K, ListedVersion> add, Consumer<K> action) {
     Map<String, K> keys = new LinkedHashMap<>();
     pages()
         .forEach(page -> {
           page.entries()
-              .forEach(entry -> add.accept(keys.computeIfAbsent(entry.key(), begin), entry));
+              .forEach(entry -> add.accept(keys.computeIfAbsent(entry.key(), newGroup), entry));
           for (String key : List.copyOf(keys.keySet())) {
             if (!page.unfinished().equals(Optional.of(key))) {
               action.accept(Objects.requireNonNull(keys.remove(key)));
@@ -70,7 +70,7 @@ public record ObjectListing(
             .apply(Request.get(bucket, query))
             .read(versioned ? "ListVersionsResult" : "ListBucketResult", this::read);
     if (!cursor.isEmpty() && page.next().equals(cursor)) {
-      throw endless();
+      throw repeatedPageError();
     }
     return page;
   }
@@ -112,7 +112,7 @@ public record ObjectListing(
         OffsetDateTime.parse(xml.required("LastModified").text()).toInstant().toEpochMilli());
   }
 
-  private static MillraceException endless() {
+  private static MillraceException repeatedPageError() {
     return new MillraceException(
         ErrorCode.BAD_INPUT,
         "the server keeps returning the same page of the listing: use a smaller prefix");

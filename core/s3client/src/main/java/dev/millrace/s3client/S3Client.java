@@ -49,7 +49,7 @@ public final class S3Client {
 
   /// How many consecutive requests must exhaust their retries to indicate an outage. One isn't
   /// enough, because MinIO also responds with 503 for a single damaged object.
-  private static final int MAX_GIVEN_UP = 8;
+  private static final int EXHAUSTED_REQUESTS_FOR_OUTAGE = 8;
 
   /// Matches an error document. A server that has already sent status 200 reports a later failure
   /// in the body.
@@ -68,7 +68,7 @@ public final class S3Client {
   public record Reply(
       Map<String, String> headers, InputStream body, Optional<ErrorResponse> errorResponse) {
     /// Returns this response if it is a success, and otherwise throws its error.
-    public Reply required() {
+    public Reply requireSuccess() {
       if (errorResponse.isPresent()) {
         throw errorResponse.get().failure();
       }
@@ -91,7 +91,7 @@ public final class S3Client {
   private final ServerAccess access;
   private final Clock clock;
   private final Consumer<Duration> pause;
-  private final AtomicInteger givenUp = new AtomicInteger();
+  private final AtomicInteger exhaustedRequests = new AtomicInteger();
   private volatile boolean responded;
 
   /// Where requests go: the server, or its IP address.
@@ -126,7 +126,7 @@ public final class S3Client {
     return Request.put(
         bucket,
         Map.of(),
-        region.equals(ServerAccess.USUAL_REGION)
+        region.equals(ServerAccess.DEFAULT_REGION)
             ? Bytes.EMPTY
             : Bytes.copyOf(
                 new XmlWriter("CreateBucketConfiguration")
@@ -178,14 +178,14 @@ public final class S3Client {
   /// a temporary one that outlasted all retries.
   public <T> T send(Request request, Reader<T> reader) {
     var attempts = new AtomicInteger();
-    var silences = new AtomicInteger();
+    var unansweredAttempts = new AtomicInteger();
     return Retry.forOutage(ATTEMPTS, pause)
         .run(
             failure ->
                 failure.code() == ErrorCode.BUSY
                     || (failure.getCause() instanceof IOException cause
                         && ((responded && !(cause instanceof SocketTimeoutException))
-                            || silences.incrementAndGet() < FEW_ATTEMPTS)),
+                            || unansweredAttempts.incrementAndGet() < FEW_ATTEMPTS)),
             () -> attempt(request, reader, attempts.incrementAndGet() == ATTEMPTS));
   }
 
@@ -193,15 +193,15 @@ public final class S3Client {
     try {
       Reply reply = sendOnce(request);
       if (reply.errorResponse().filter(ErrorResponse::temporary).isEmpty()) {
-        givenUp.set(0);
-      } else if (!last || givenUp.incrementAndGet() >= MAX_GIVEN_UP) {
+        exhaustedRequests.set(0);
+      } else if (!last || exhaustedRequests.incrementAndGet() >= EXHAUSTED_REQUESTS_FOR_OUTAGE) {
         throw new MillraceException(
             last ? ErrorCode.UNAVAILABLE : ErrorCode.BUSY,
             server.origin() + ": it has been busy for minutes: try again later");
       }
       return reader.read(reply);
     } catch (IOException e) {
-      throw unreached(e, request);
+      throw connectionError(e, request);
     }
   }
 
@@ -233,8 +233,8 @@ public final class S3Client {
     return new Reply(headers, InputStream.nullInputStream(), Optional.of(errorResponse));
   }
 
-  private MillraceException unreached(IOException failure, Request request) {
-    String through = access.client().through();
+  private MillraceException connectionError(IOException failure, Request request) {
+    String through = access.client().proxyDescription();
     String remedy;
     if (failure instanceof SSLException) {
       remedy = "check that it supports HTTPS, and set AWS_CA_BUNDLE to its certificate file";

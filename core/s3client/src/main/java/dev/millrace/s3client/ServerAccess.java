@@ -19,21 +19,21 @@ import javax.net.ssl.SSLContext;
 /// The credentials for an S3 server, and the HTTP client that reaches it. Both are configured only
 /// from the standard AWS and proxy environment variables.
 public record ServerAccess(RequestSigner signer, ExternalHttpClient client) {
-  static final String USUAL_REGION = "us-east-1";
+  static final String DEFAULT_REGION = "us-east-1";
 
   /// Reads the variables. It fails with CONFIGURATION when one is missing or wrong.
   public static ServerAccess of(S3Address address, Function<String, Optional<String>> variables) {
-    Function<String, Optional<String>> words =
-        name -> variables.apply(name).map(value -> word(name, value));
+    Function<String, Optional<String>> headerSafeVariables =
+        name -> variables.apply(name).map(value -> requireHeaderSafe(name, value));
     return new ServerAccess(
         new RequestSigner(
-            words.apply("AWS_ACCESS_KEY_ID").orElseThrow(ServerAccess::noKey),
+            headerSafeVariables.apply("AWS_ACCESS_KEY_ID").orElseThrow(ServerAccess::noKey),
             variables.apply("AWS_SECRET_ACCESS_KEY").orElseThrow(ServerAccess::noKey),
-            words.apply("AWS_SESSION_TOKEN"),
-            words
+            headerSafeVariables.apply("AWS_SESSION_TOKEN"),
+            headerSafeVariables
                 .apply("AWS_REGION")
-                .or(() -> words.apply("AWS_DEFAULT_REGION"))
-                .orElse(USUAL_REGION)),
+                .or(() -> headerSafeVariables.apply("AWS_DEFAULT_REGION"))
+                .orElse(DEFAULT_REGION)),
         new ExternalHttpClient(
             ProxyChoice.forRequests(URI.create(address.server().origin()), variables),
             address.server().secure()
@@ -42,7 +42,7 @@ public record ServerAccess(RequestSigner signer, ExternalHttpClient client) {
   }
 
   /// Checks a value that goes into a header.
-  private static String word(String name, String value) {
+  private static String requireHeaderSafe(String name, String value) {
     if (!value.matches("[!-~]+")) {
       throw new MillraceException(
           ErrorCode.CONFIGURATION,

@@ -15,7 +15,7 @@ public final class CsvWriter {
   private final OutputStream out;
   private byte[] row = new byte[128];
   private int length;
-  private boolean first = true;
+  private boolean atRowStart = true;
 
   public CsvWriter(OutputStream out) {
     this.out = out;
@@ -112,12 +112,12 @@ public final class CsvWriter {
       row = Arrays.copyOf(row, 2 * row.length + bytes);
     }
     row[length] = ',';
-    return first ? length : length + 1;
+    return atRowStart ? length : length + 1;
   }
 
   private CsvWriter endCell(int end) {
     length = end;
-    first = false;
+    atRowStart = false;
     return this;
   }
 
@@ -125,6 +125,6 @@ public final class CsvWriter {
     row[length] = '\n';
     out.write(row, 0, length + 1);
     length = 0;
-    first = true;
+    atRowStart = true;
   }
 }

@@ -16,15 +16,16 @@ import org.jspecify.annotations.Nullable;
 public final class DateOrder {
   private static final List<TimeFormat> ORDERS =
       List.of(TimeFormat.DAY_FIRST, TimeFormat.MONTH_FIRST, TimeFormat.YEAR_FIRST);
-  private static final long OVER_MIDNIGHT_MICROS = 3_600_000_000L;
+  private static final long MAX_MIDNIGHT_GAP_MICROS = 3_600_000_000L;
 
-  private final Occurrences unclear = new Occurrences();
-  private final Set<TimeFormat> onlyValid = EnumSet.noneOf(TimeFormat.class);
-  private final Set<TimeFormat> continuous = EnumSet.noneOf(TimeFormat.class);
+  private final Occurrences ambiguousDates = new Occurrences();
+  private final Set<TimeFormat> provenOrders = EnumSet.noneOf(TimeFormat.class);
+  private final Set<TimeFormat> ordersWithoutJump = EnumSet.noneOf(TimeFormat.class);
 
   /// The order of the latest date whose text shows it, such as one with a month name. It is used if
   /// at most a tenth of the dates are ambiguous and none of them reveals an order.
   private TimeFormat fixed = TimeFormat.YEAR_FIRST;
+
   private boolean yearMayBeFirst = true;
   private long dates;
   private @Nullable DateText last;
@@ -35,18 +36,18 @@ public final class DateOrder {
       fixed = date.fixedOrder().get();
       return;
     }
-    unclear.add(line, text);
+    ambiguousDates.add(line, text);
     yearMayBeFirst &= date.in(TimeFormat.YEAR_FIRST) != DateText.NONE;
     boolean dayFirst = date.in(TimeFormat.DAY_FIRST) != DateText.NONE;
     if (dayFirst != (date.in(TimeFormat.MONTH_FIRST) != DateText.NONE)) {
-      onlyValid.add(dayFirst ? TimeFormat.DAY_FIRST : TimeFormat.MONTH_FIRST);
+      provenOrders.add(dayFirst ? TimeFormat.DAY_FIRST : TimeFormat.MONTH_FIRST);
     }
     if (last != null && !last.numbers().equals(date.numbers())) {
       for (TimeFormat order : ORDERS) {
         if (date.in(order) != DateText.NONE
             && last.in(order) != DateText.NONE
-            && Math.abs(date.in(order) - last.in(order)) <= OVER_MIDNIGHT_MICROS) {
-          continuous.add(order);
+            && Math.abs(date.in(order) - last.in(order)) <= MAX_MIDNIGHT_GAP_MICROS) {
+          ordersWithoutJump.add(order);
         }
       }
     }
@@ -55,7 +56,7 @@ public final class DateOrder {
 
   /// Whether enough dates have been seen to decide.
   public boolean settled() {
-    return unclear.count() == 0 || !onlyValid.isEmpty() || continuous.size() == 1;
+    return ambiguousDates.count() == 0 || !provenOrders.isEmpty() || ordersWithoutJump.size() == 1;
   }
 
   /// Returns the inferred order.
@@ -63,27 +64,29 @@ public final class DateOrder {
   /// @param warnings receives any assumption that was made
   /// @throws AmbiguousFileException if the dates are ambiguous
   public TimeFormat decide(String file, Consumer<String> warnings) {
-    if (yearMayBeFirst && continuous.equals(Set.of(TimeFormat.YEAR_FIRST))) {
+    if (yearMayBeFirst && ordersWithoutJump.equals(Set.of(TimeFormat.YEAR_FIRST))) {
       return TimeFormat.YEAR_FIRST;
     }
-    Set<TimeFormat> shown = onlyValid.isEmpty() ? continuous : onlyValid;
-    if (shown.size() == 1) {
-      if (yearMayBeFirst && continuous.isEmpty() && !unclear.first().matches("\\d+\\..*")) {
+    Set<TimeFormat> indicatedOrders = provenOrders.isEmpty() ? ordersWithoutJump : provenOrders;
+    if (indicatedOrders.size() == 1) {
+      if (yearMayBeFirst
+          && ordersWithoutJump.isEmpty()
+          && !ambiguousDates.first().matches("\\d+\\..*")) {
         warnings.accept(
-            unclear.place()
+            ambiguousDates.describeFirst()
                 + ", which is read with the year last: --answer clock.format=year-first says otherwise");
       }
-      return shown.iterator().next();
+      return indicatedOrders.iterator().next();
     }
-    if (shown.isEmpty() && unclear.count() * 10 <= dates) {
+    if (indicatedOrders.isEmpty() && ambiguousDates.count() * 10 <= dates) {
       return fixed;
     }
     throw new AmbiguousFileException(
         file,
         new FormatQuestion(
             "clock.format",
-            onlyValid.isEmpty()
-                ? unclear.place() + ": all dates fit both orders of day and month"
+            provenOrders.isEmpty()
+                ? ambiguousDates.describeFirst() + ": all dates fit both orders of day and month"
                 : "some dates have the day first, and others the month",
             ORDERS.stream()
                 .limit(yearMayBeFirst ? 3 : 2)

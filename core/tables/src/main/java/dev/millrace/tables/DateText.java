@@ -51,13 +51,14 @@ public record DateText(
               + "(?: ?(?:UTC|GMT)?(?<offset>[-+]\\d\\d?(?::?\\d\\d)?)(?![-./\\d]))?");
 
   /// Matches a date followed by a time whose separators aren't colons, or that has no separators.
-  private static final Pattern OTHER_MARKS =
+  private static final Pattern TIME_WITHOUT_COLONS =
       Pattern.compile(
           "(.{7,}?\\d)[ T_-](\\d\\d?)([-._h]?)(\\d\\d)(?:\\3(\\d\\d))?(?<=\\d[-._h]\\d\\d|\\d{4})((?:\\.\\d+)?Z?)");
 
   private static final Pattern MINUTES_AND_SECONDS =
       Pattern.compile("(\\d{1,6}):([0-5]\\d(?:[.,]\\d{1,9})?)");
-  private static final Pattern REMARK = Pattern.compile("\\([\\p{L} ]+\\)$|\\[\\w+/\\w+]$");
+  private static final Pattern TRAILING_ZONE_NAME =
+      Pattern.compile("\\([\\p{L} ]+\\)$|\\[\\w+/\\w+]$");
   private static final Pattern PART = Pattern.compile("\\d+|\\p{L}+");
 
   /// Matches words in a date that are ignored: weekdays, ordinal suffixes, prepositions and unknown
@@ -114,7 +115,10 @@ public record DateText(
     if (text.length() < "1/1/27".length() || text.length() > MAX_CHARS) {
       return null;
     }
-    String rest = text.indexOf(':') >= 0 ? REMARK.matcher(text).replaceFirst("") : withColons(text);
+    String rest =
+        text.indexOf(':') >= 0
+            ? TRAILING_ZONE_NAME.matcher(text).replaceFirst("")
+            : withColons(text);
     Matcher time = TIME_IN_DATE.matcher(rest);
     try {
       if (!time.find()) {
@@ -133,7 +137,7 @@ public record DateText(
   }
 
   private static String withColons(String text) {
-    Matcher match = OTHER_MARKS.matcher(text);
+    Matcher match = TIME_WITHOUT_COLONS.matcher(text);
     return match.matches() && !match.group(1).matches("\\p{L}[^\\d]*\\d+")
         ? match.replaceFirst(match.group(5) == null ? "$1 $2:$4$6" : "$1 $2:$4:$5$6")
         : text;

@@ -22,7 +22,7 @@ public final class DecimalMark {
   private final Dialect dialect;
   private final Occurrences points = new Occurrences();
   private final Occurrences commas = new Occurrences();
-  private final Occurrences grouped = new Occurrences();
+  private final Occurrences maybeThousands = new Occurrences();
   private final Occurrences splitNumbers = new Occurrences();
   private long rows;
 
@@ -46,7 +46,7 @@ public final class DecimalMark {
     if (comma || number.indexOf('.') >= 0) {
       boolean unclear =
           comma != dialect.separatedBy(";") && MAY_BE_GROUPED.matcher(number).matches();
-      (unclear ? grouped : comma ? commas : points).add(line, number);
+      (unclear ? maybeThousands : comma ? commas : points).add(line, number);
     }
   }
 
@@ -69,35 +69,39 @@ public final class DecimalMark {
   /// either within quoted cells, or because more than 5% of the rows have extra cells as a split
   /// number would cause.
   public Optional<FormatQuestion> question() {
-    long marked = points.count() + commas.count();
+    long unambiguousCount = points.count() + commas.count();
     if (dialect.decimal().isPresent()) {
       return Optional.empty();
     }
     if (dialect.separatedBy(",") && points.count() == 0 && splitNumbers.count() * 20 > rows) {
       return ask(
           "%s, more cells than the header: commas seem to be both the separator and the decimal mark. Save the file with semicolons, or else"
-              .formatted(splitNumbers.place()),
+              .formatted(splitNumbers.describeFirst()),
           new FormatQuestion.Choice(
               "point",
               splitNumbers.count() * 2 > rows
                   ? "the further cells are columns without names"
                   : "such rows are damaged, and are rejected"));
     }
-    if (Math.min(points.count(), commas.count()) * 5 > marked) {
+    if (Math.min(points.count(), commas.count()) * 5 > unambiguousCount) {
       return ask(
-          points.place() + " and " + commas.place() + ": the decimal mark is not clear",
+          points.describeFirst()
+              + " and "
+              + commas.describeFirst()
+              + ": the decimal mark is not clear",
           POINT,
           COMMA);
     }
     if (dialect.separatedBy(",") && commas.count() > points.count()) {
       return ask(
-          commas.place() + ": the comma is the separator, and may be the decimal mark too",
+          commas.describeFirst() + ": the comma is the separator, and may be the decimal mark too",
           COMMA,
           POINT);
     }
-    return marked == 0 && grouped.count() > 0
+    return unambiguousCount == 0 && maybeThousands.count() > 0
         ? ask(
-            grouped.place() + ": its mark may be a decimal mark or may group thousands",
+            maybeThousands.describeFirst()
+                + ": its mark may be a decimal mark or may group thousands",
             POINT,
             COMMA)
         : Optional.empty();

@@ -30,11 +30,11 @@ public record FormatQuestion(String id, String question, List<Choice> choices) {
   /// Formats the question about one of several files, and how to answer it. If the answer could
   /// change how the other files are read, the suggested option names this file.
   public String messageAmongOthers(String file) {
-    boolean harmless =
+    boolean safeForAllFiles =
         id.equals("clock.zone")
             || choices.stream()
                 .anyMatch(choice -> choice.value().equals(TimeFormat.DAY_FIRST.word()));
-    return harmless
+    return safeForAllFiles
         ? message() + ". For this file alone, write " + quoted(file + ":" + id + "=VALUE")
         : message(file + ":") + ". A name with * answers for several files";
   }

@@ -59,12 +59,13 @@ final class IsoDateCells {
     try (in) {
       byte[] block = new byte[1 << 16];
       boolean found = false;
-      long last = 0;
+      long lastFiveBytes = 0;
       for (int length; (length = in.read(block)) >= 0; ) {
         int from = 0;
         for (int i = 0; i < length; i++) {
-          last = ((last << 8) | (block[i] == '\'' ? '"' : block[i] & 0xff)) & 0xff_ffff_ffffL;
-          if (last == ATTRIBUTE) {
+          lastFiveBytes =
+              ((lastFiveBytes << 8) | (block[i] == '\'' ? '"' : block[i] & 0xff)) & 0xff_ffff_ffffL;
+          if (lastFiveBytes == ATTRIBUTE) {
             found = true;
             out.write(block, from, i - from);
             out.write("str".getBytes(UTF_8));

@@ -34,7 +34,7 @@ public final class Numbers {
         divisor = 1;
       } else {
         return (c >= '0' && c <= '9') || "eE+\u2212".indexOf(c) >= 0
-            ? general(text.substring(from, to), mark)
+            ? parseGeneral(text.substring(from, to), mark)
             : Double.NaN;
       }
     }
@@ -42,7 +42,7 @@ public final class Numbers {
     return count == 0 ? Double.NaN : (double) (negative ? -digits : digits) / Math.max(1, divisor);
   }
 
-  private static double general(String text, char mark) {
+  private static double parseGeneral(String text, char mark) {
     if (text.length() > MAX_CHARS || (mark != '.' && text.indexOf('.') >= 0)) {
       return Double.NaN;
     }

@@ -25,7 +25,7 @@ public final class Occurrences {
   }
 
   /// A phrase that quotes the first occurrence and its line number.
-  public String place() {
+  public String describeFirst() {
     return "line " + line + " has '" + text + "'";
   }
 }

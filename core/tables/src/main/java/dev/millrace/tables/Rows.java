@@ -32,11 +32,11 @@ public interface Rows extends Closeable {
 
   /// The next row that is not empty, or null.
   ///
-  /// @param check throws when the work is cancelled
-  default @Nullable Line nextFilled(Runnable check) throws IOException {
+  /// @param checkCancelled throws when the work is cancelled
+  default @Nullable Line nextFilled(Runnable checkCancelled) throws IOException {
     for (Line row = next(); row != null; row = next()) {
       if (row.number() % 256 == 0) {
-        check.run();
+        checkCancelled.run();
       }
       if (!row.blank()) {
         return row;

@@ -24,37 +24,42 @@ record Section(
   /// Returns the section under the first header. An unnamed column is included if it has content.
   static Section first(TableStart start, Dialect dialect) {
     List<List<String>> rows = start.data().stream().map(Rows.Line::cells).toList();
-    List<List<String>> own =
+    List<List<String>> sectionRows =
         rows.stream()
             .takeWhile(cells -> cells.size() < 2 || cells.stream().anyMatch(TableStart::isValue))
             .toList();
-    int usual = TableStart.mode((own.isEmpty() ? rows : own).stream().mapToInt(List::size));
-    int written = start.names().isEmpty() ? usual : start.names().size();
+    int usualCellCount =
+        TableStart.mode((sectionRows.isEmpty() ? rows : sectionRows).stream().mapToInt(List::size));
+    int headerCellCount = start.names().isEmpty() ? usualCellCount : start.names().size();
     int width =
         Math.max(
             TableStart.filledWidth(start.names()),
-            own.stream()
-                .filter(cells -> cells.size() == written)
+            sectionRows.stream()
+                .filter(cells -> cells.size() == headerCellCount)
                 .mapToInt(TableStart::filledWidth)
                 .max()
                 .orElse(1));
-    if (!start.names().isEmpty() && hasMoreCells(own, width, dialect)) {
-      int all = own.stream().mapToInt(TableStart::filledWidth).max().orElseThrow();
+    if (!start.names().isEmpty() && hasMoreCells(sectionRows, width, dialect)) {
+      int all = sectionRows.stream().mapToInt(TableStart::filledWidth).max().orElseThrow();
       return new Section(IntStream.range(0, all).boxed().toList(), width, ANY, all, true);
     }
     long padded =
-        own.stream()
-            .filter(cells -> cells.size() == usual && TableStart.filledWidth(cells) <= width)
+        sectionRows.stream()
+            .filter(
+                cells -> cells.size() == usualCellCount && TableStart.filledWidth(cells) <= width)
             .count();
-    long shorter = own.stream().filter(cells -> cells.size() < width && cells.size() > 1).count();
+    long shorter =
+        sectionRows.stream().filter(cells -> cells.size() < width && cells.size() > 1).count();
     // If most rows are shorter than the header, accept any row with two cells or more. Trailing
     // empty cells are harmless, except in a comma-separated file, where a decimal comma may have
     // shifted the cells. There they are accepted only if 90% of the rows have the same number of
     // them.
     return new Section(
         IntStream.range(0, width).boxed().toList(),
-        shorter * 2 > own.size() && shorter > 2 ? 2 : width,
-        !dialect.separatedBy(",") ? ANY : padded * 10 >= own.size() * 9L ? usual : width,
+        shorter * 2 > sectionRows.size() && shorter > 2 ? 2 : width,
+        !dialect.separatedBy(",")
+            ? ANY
+            : padded * 10 >= sectionRows.size() * 9L ? usualCellCount : width,
         width,
         true);
   }

@@ -37,11 +37,12 @@ final class Separator {
       }
     }
     String separator = String.valueOf(best);
-    List<String> uncut = lines.stream().filter(line -> !line.contains(separator)).toList();
-    if (uncut.size() * 10 < lines.size() * 8) {
+    List<String> linesWithoutSeparator =
+        lines.stream().filter(line -> !line.contains(separator)).toList();
+    if (linesWithoutSeparator.size() * 10 < lines.size() * 8) {
       return best;
     }
-    return linesOfOneWidth(uncut, ' ') * 2 > lines.size() ? ' ' : best;
+    return linesOfOneWidth(linesWithoutSeparator, ' ') * 2 > lines.size() ? ' ' : best;
   }
 
   /// Whether a character appears only inside the cells of a comma-separated table, as `;` might in

@@ -124,12 +124,12 @@ public final class Table {
   }
 
   /// Reads the whole file, and returns the table with the columns of all its headers.
-  public Table withAllColumns(Runnable check) throws IOException {
+  public Table withAllColumns(Runnable checkCancelled) throws IOException {
     // Repeat until no more columns are found, because a new column name can reveal that an earlier
     // line is a header too.
     Table table = this;
     for (int pass = 0; pass < MAX_PASSES; pass++) {
-      Table wider = table.withColumnsOfHeaders(check);
+      Table wider = table.withColumnsOfHeaders(checkCancelled);
       if (wider.names.size() == table.names.size()) {
         return table;
       }
@@ -139,10 +139,10 @@ public final class Table {
         file, "its headers can't be told from its rows", "give a table with one header");
   }
 
-  private Table withColumnsOfHeaders(Runnable check) throws IOException {
+  private Table withColumnsOfHeaders(Runnable checkCancelled) throws IOException {
     Table table = this;
     try (Rows rows = opener.open()) {
-      for (Rows.Line line; (line = rows.nextFilled(check)) != null; ) {
+      for (Rows.Line line; (line = rows.nextFilled(checkCancelled)) != null; ) {
         try {
           if (line.number() > start.lastLine() && table.isHeader(line)) {
             var _ = table.section(line);
@@ -188,28 +188,28 @@ public final class Table {
 
   /// Begins to read from the first line.
   ///
-  /// @param check throws when the work is cancelled
-  public Cursor open(Runnable check) throws IOException {
-    return new Cursor(opener.open(), check);
+  /// @param checkCancelled throws when the work is cancelled
+  public Cursor open(Runnable checkCancelled) throws IOException {
+    return new Cursor(opener.open(), checkCancelled);
   }
 
   /// One pass over the rows. Not thread-safe.
   public final class Cursor implements Closeable {
     private final Rows rows;
-    private final Runnable check;
+    private final Runnable checkCancelled;
     private Section section = first;
     private boolean afterHeader;
 
-    private Cursor(Rows rows, Runnable check) {
+    private Cursor(Rows rows, Runnable checkCancelled) {
       this.rows = rows;
-      this.check = check;
+      this.checkCancelled = checkCancelled;
     }
 
     /// The next row, or null after the last.
     ///
     /// @throws MoreColumns at a header with a name that the table does not have
     public @Nullable Row next() throws IOException {
-      Rows.Line line = rows.nextFilled(check);
+      Rows.Line line = rows.nextFilled(checkCancelled);
       if (line == null) {
         return null;
       }
@@ -272,14 +272,14 @@ public final class Table {
     if (written.equals(start.names())) {
       return first;
     }
-    Map<String, Deque<Integer>> free = new HashMap<>();
+    Map<String, Deque<Integer>> unusedColumnsByKey = new HashMap<>();
     for (int i = 0; i < keys.size(); i++) {
-      free.computeIfAbsent(keys.get(i), _ -> new ArrayDeque<>()).add(i);
+      unusedColumnsByKey.computeIfAbsent(keys.get(i), _ -> new ArrayDeque<>()).add(i);
     }
     List<Integer> columns = new ArrayList<>();
     List<String> more = new ArrayList<>();
     for (String name : written.subList(0, TableStart.filledWidth(written))) {
-      Deque<Integer> places = free.get(hints.key(name));
+      Deque<Integer> places = unusedColumnsByKey.get(hints.key(name));
       if (places == null || places.isEmpty()) {
         more.add(name);
       } else {

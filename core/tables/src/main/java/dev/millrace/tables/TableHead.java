@@ -25,17 +25,18 @@ public record TableHead(Rows.Opener opener, List<Rows.Line> rows, Rows.Line firs
   /// Reads the first rows, detects the encoding and separator unless they are specified, and finds
   /// the end of the title.
   ///
-  /// @param check throws if the work is cancelled
+  /// @param checkCancelled throws if the work is cancelled
   /// @throws UnreadableTableException if the file is empty, damaged or not text
   /// @throws AmbiguousFileException if a workbook has several sheets
-  public static TableHead of(Source file, Dialect stated, Runnable check) throws IOException {
-    var reader = new Reader(file, stated.encoding(), check);
+  public static TableHead of(Source file, Dialect stated, Runnable checkCancelled)
+      throws IOException {
+    var reader = new Reader(file, stated.encoding(), checkCancelled);
     Rows.Opener found = TableFile.of(file, stated, Rows.Bounds.FREE_TEXT);
     Rows.Opener opener =
         found.dialect().separator().equals(stated.separator()) || TableFile.isZip(file)
             ? found
             : reader.corrected(found);
-    TableStart start = TableStart.of(file.name(), opener, new HeaderHints() {}, check);
+    TableStart start = TableStart.of(file.name(), opener, new HeaderHints() {}, checkCancelled);
     List<Rows.Line> rows = reader.head(opener);
     return new TableHead(opener, rows, firstRow(rows, start));
   }
@@ -66,13 +67,13 @@ public record TableHead(Rows.Opener opener, List<Rows.Line> rows, Rows.Line firs
   private static Rows.Line firstRow(List<Rows.Line> rows, TableStart start) {
     int title = Math.min(start.title().size(), rows.size() - 1);
     int width = filledWidth(rows.get(title).cells());
-    boolean setApart =
+    boolean blankLineEndsTitle =
         title > 0
             && !start.names().isEmpty()
             && followsGap(rows, title)
             && !followsGap(rows, title + 1)
             && rows.stream().limit(title).anyMatch(row -> filledWidth(row.cells()) < width);
-    for (int i = 0; i < title && !setApart; i++) {
+    for (int i = 0; i < title && !blankLineEndsTitle; i++) {
       if (filledWidth(rows.get(i).cells()) >= width && !isRemark(rows.get(i))) {
         return rows.get(i);
       }
@@ -100,7 +101,7 @@ public record TableHead(Rows.Opener opener, List<Rows.Line> rows, Rows.Line firs
                 || (rows.size() > 1
                     && rows.getFirst().text().startsWith("\"")
                     && isRectangle(rows.subList(1, rows.size())));
-        return aligned && !hasEnding("[ct]sv")
+        return aligned && !hasExtension("[ct]sv")
             ? found
             : rectangular().orElse(open(Optional.of(",")));
       }
@@ -118,7 +119,7 @@ public record TableHead(Rows.Opener opener, List<Rows.Line> rows, Rows.Line firs
             rows.getFirst().cells().size() == 1
                 && !followsGap(rows, 1)
                 && !isRemark(rows.getFirst());
-        if (oneColumn && hasEnding("tsv")) {
+        if (oneColumn && hasExtension("tsv")) {
           return open(Optional.of("\t"));
         }
       }
@@ -137,7 +138,7 @@ public record TableHead(Rows.Opener opener, List<Rows.Line> rows, Rows.Line firs
       return Optional.empty();
     }
 
-    private boolean hasEnding(String pattern) {
+    private boolean hasExtension(String pattern) {
       return file.name().matches("(?is).*\\." + pattern + "(?:\\.gz|\\.zst|\\.bz2)?");
     }
 

@@ -39,11 +39,12 @@ public record TableStart(
 
   /// Reads the first rows.
   ///
-  /// @param check throws when the work is cancelled
+  /// @param checkCancelled throws when the work is cancelled
   /// @throws UnreadableTableException when the file has no row
-  public static TableStart of(String file, Rows.Opener table, HeaderHints hints, Runnable check)
+  public static TableStart of(
+      String file, Rows.Opener table, HeaderHints hints, Runnable checkCancelled)
       throws IOException {
-    return after(file, table, hints, 0, check);
+    return after(file, table, hints, 0, checkCancelled);
   }
 
   private boolean hasKnownHeader(HeaderHints hints) {
@@ -54,7 +55,8 @@ public record TableStart(
   /// look like one. The real header is then a row with an expected name and a measurement, followed
   /// by a matching row of values. Returns this instance if there is none.
   public TableStart orAfterSettings(
-      String file, Rows.Opener table, HeaderHints hints, Runnable check) throws IOException {
+      String file, Rows.Opener table, HeaderHints hints, Runnable checkCancelled)
+      throws IOException {
     if (hasKnownHeader(hints)) {
       return this;
     }
@@ -62,7 +64,7 @@ public record TableStart(
       long chars = 0;
       Rows.Line row;
       for (int i = 0;
-          i < MAX_SETTINGS && chars < MAX_CHARS && (row = all.nextFilled(check)) != null;
+          i < MAX_SETTINGS && chars < MAX_CHARS && (row = all.nextFilled(checkCancelled)) != null;
           i++) {
         chars += row.text().length();
         List<String> cells = row.cells();
@@ -72,7 +74,7 @@ public record TableStart(
             && cells.stream().noneMatch(Numbers::isNumber)
             && cells.stream().anyMatch(hints::expects)
             && cells.stream().anyMatch(hints::isMeasurement)) {
-          TableStart later = after(file, table, hints, i, check);
+          TableStart later = after(file, table, hints, i, checkCancelled);
           return later.hasKnownHeader(hints) && isTitleOf(later, hints) ? later : this;
         }
       }
@@ -99,7 +101,7 @@ public record TableStart(
 
   /// The start of a table whose title has at least `skipped` rows.
   private static TableStart after(
-      String file, Rows.Opener table, HeaderHints hints, int skipped, Runnable check)
+      String file, Rows.Opener table, HeaderHints hints, int skipped, Runnable checkCancelled)
       throws IOException {
     List<Rows.Line> rows = new ArrayList<>();
     int first = skipped;
@@ -108,7 +110,7 @@ public record TableStart(
       for (Rows.Line row;
           rows.size() < skipped + MAX_ROWS
               && chars < MAX_CHARS
-              && (row = all.nextFilled(check)) != null; ) {
+              && (row = all.nextFilled(checkCancelled)) != null; ) {
         rows.add(row);
         chars += rows.size() > skipped ? row.text().length() : 0;
         first =
@@ -211,7 +213,7 @@ public record TableStart(
     /// only text.
     private final int valueColumn;
 
-    private final int runStart;
+    private final int dataStart;
 
     Search(List<Rows.Line> rows, HeaderHints hints) {
       this.rows = rows;
@@ -237,7 +239,7 @@ public record TableStart(
               .filter(width -> width > laterFilled)
               .toArray();
       this.filledCells = wider.length < MIN_DATA_ROWS ? laterFilled : mode(IntStream.of(wider));
-      this.runStart =
+      this.dataStart =
           IntStream.range(0, rows.size())
               .filter(i ->
                   IntStream.range(i, Math.min(i + MIN_DATA_ROWS, rows.size()))
@@ -269,16 +271,17 @@ public record TableStart(
     int header() {
       int best = -1;
       int bestScore = 0;
-      for (int i = 0, data = 0; i < runStart; data += isData(i++) ? 1 : 0) {
+      for (int i = 0, data = 0; i < dataStart; data += isData(i++) ? 1 : 0) {
         int score = isUnits(i) && best == i - 1 ? 0 : score(i, data > 0);
-        boolean nearer = score == bestScore && score > 0 && valueColumn >= 0 && best < runStart;
-        if (score > bestScore || nearer) {
+        boolean tiesAndIsLater =
+            score == bestScore && score > 0 && valueColumn >= 0 && best < dataStart;
+        if (score > bestScore || tiesAndIsLater) {
           best = i;
           bestScore = score;
         }
       }
       if (best < 0) {
-        return countsColumns(rows.getFirst().cells()) ? 0 : -1;
+        return isColumnNumbers(rows.getFirst().cells()) ? 0 : -1;
       }
       List<String> names = names(rows.get(best));
       return IntStream.range(0, best)
@@ -306,7 +309,7 @@ public record TableStart(
             : 0;
       }
       boolean expected = names.stream().anyMatch(hints::expects);
-      boolean lastBeforeData = row + 1 == runStart;
+      boolean lastBeforeData = row + 1 == dataStart;
       boolean numbered =
           expected
               && lastBeforeData
@@ -362,7 +365,7 @@ public record TableStart(
 
     /// Whether a row consists of column numbers, such as `0,1,2` or `,0`, which programs write as
     /// the header of unnamed columns.
-    private static boolean countsColumns(List<String> cells) {
+    private static boolean isColumnNumbers(List<String> cells) {
       int first = cells.getFirst().isEmpty() ? 1 : 0;
       return cells.size() + first > 2
           && IntStream.range(first, cells.size())

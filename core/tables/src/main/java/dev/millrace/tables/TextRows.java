@@ -24,9 +24,9 @@ final class TextRows implements Rows {
   private final char[] buffer = new char[1 << 14];
   private final List<Ahead> ahead = new ArrayList<>();
   private final StringBuilder partial = new StringBuilder();
-  private int from;
-  private int to;
-  private boolean afterReturn;
+  private int bufferPosition;
+  private int bufferLimit;
+  private boolean afterCarriageReturn;
   private String lineEnd = "\n";
   private long lines;
 
@@ -56,12 +56,12 @@ final class TextRows implements Rows {
       return Line.of(number, cells, first);
     }
     var text = new StringBuilder(first);
-    int more = 0;
+    int extraLines = 0;
     while (end == End.IN_QUOTES
-        && more < bounds.lines() - 1
+        && extraLines < bounds.lines() - 1
         && text.length() < bounds.chars()
-        && hasAhead(more)) {
-      Ahead next = ahead.get(more++);
+        && readAheadTo(extraLines)) {
+      Ahead next = ahead.get(extraLines++);
       text.append(next.lineEnd()).append(next.line());
       end = scan('"' + next.line(), separator, new ArrayList<>());
     }
@@ -69,12 +69,12 @@ final class TextRows implements Rows {
     if (end != End.WHOLE || scan(text.toString(), separator, cells) != End.WHOLE) {
       return new Line(number, List.of(first), first);
     }
-    ahead.subList(0, more).clear();
-    lines += more;
+    ahead.subList(0, extraLines).clear();
+    lines += extraLines;
     return Line.of(number, cells, text.toString());
   }
 
-  private boolean hasAhead(int index) {
+  private boolean readAheadTo(int index) {
     if (index == ahead.size()) {
       String line = readLine();
       if (line == null) {
@@ -112,8 +112,8 @@ final class TextRows implements Rows {
   }
 
   /// Splits a row into `cells`, without trimming them.
-  private static End scan(String written, char separator, List<String> cells) {
-    String row = separator == ' ' ? written.strip().replace('\t', ' ') : written;
+  private static End scan(String rawRow, char separator, List<String> cells) {
+    String row = separator == ' ' ? rawRow.strip().replace('\t', ' ') : rawRow;
     for (int at = 0; at <= row.length(); ) {
       int start = at;
       while (start < row.length() && row.charAt(start) == ' ') {
@@ -150,42 +150,45 @@ final class TextRows implements Rows {
   /// line's ending.
   private @Nullable String readLine() {
     partial.setLength(0);
-    lineEnd = afterReturn ? "\r" : "\n";
-    while (from < to || fill()) {
-      if (afterReturn && buffer[from] == '\n') {
+    lineEnd = afterCarriageReturn ? "\r" : "\n";
+    while (bufferPosition < bufferLimit || fill()) {
+      if (afterCarriageReturn && buffer[bufferPosition] == '\n') {
         lineEnd = "\r\n";
-        from++;
+        bufferPosition++;
       }
-      afterReturn = false;
-      int end = from;
-      while (end < to && buffer[end] != '\n' && buffer[end] != '\r') {
+      afterCarriageReturn = false;
+      int end = bufferPosition;
+      while (end < bufferLimit && buffer[end] != '\n' && buffer[end] != '\r') {
         end++;
       }
-      if (end < to && partial.isEmpty() && buffer[from] != '\uFEFF') {
-        String line = new String(buffer, from, end - from);
-        afterReturn = buffer[end] == '\r';
-        from = end + 1;
+      if (end < bufferLimit && partial.isEmpty() && buffer[bufferPosition] != '\uFEFF') {
+        String line = new String(buffer, bufferPosition, end - bufferPosition);
+        afterCarriageReturn = buffer[end] == '\r';
+        bufferPosition = end + 1;
         return line;
       }
-      partial.append(buffer, from, Math.min(end - from, bounds.chars() - partial.length()));
-      from = Math.min(end + 1, to);
-      if (end < to) {
-        afterReturn = buffer[end] == '\r';
-        return withoutMark();
+      partial.append(
+          buffer,
+          bufferPosition,
+          Math.min(end - bufferPosition, bounds.chars() - partial.length()));
+      bufferPosition = Math.min(end + 1, bufferLimit);
+      if (end < bufferLimit) {
+        afterCarriageReturn = buffer[end] == '\r';
+        return lineWithoutBom();
       }
     }
-    return partial.isEmpty() ? null : withoutMark();
+    return partial.isEmpty() ? null : lineWithoutBom();
   }
 
-  private String withoutMark() {
+  private String lineWithoutBom() {
     return partial.substring(!partial.isEmpty() && partial.charAt(0) == '\uFEFF' ? 1 : 0);
   }
 
   private boolean fill() {
     try {
-      from = 0;
-      to = Math.max(0, reader.read(buffer));
-      return to > 0;
+      bufferPosition = 0;
+      bufferLimit = Math.max(0, reader.read(buffer));
+      return bufferLimit > 0;
     } catch (IOException e) {
       throw TableFile.damaged(file);
     }

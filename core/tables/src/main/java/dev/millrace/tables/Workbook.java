@@ -51,28 +51,29 @@ final class Workbook implements Rows.Opener {
   private static final Pattern RECALCULATE = Pattern.compile("fullCalcOnLoad=[\"'](?:1|true)");
 
   private final String file;
-  private final boolean uncomputed;
+  private final boolean formulasNotComputed;
   private final byte[] content;
-  private final Optional<String> decimal;
+  private final Optional<String> decimalMark;
   private final Optional<String> sheet;
 
-  private Workbook(String file, byte[] content, Optional<String> decimal, Optional<String> sheet) {
+  private Workbook(
+      String file, byte[] content, Optional<String> decimalMark, Optional<String> sheet) {
     this.file = file;
     this.content =
         parsing(() -> {
           checkUnpackedSize(content);
           return IsoDateCells.asTexts(content);
         });
-    this.uncomputed = parsing(() -> asksToRecalculate(content));
-    this.decimal = decimal;
+    this.formulasNotComputed = parsing(() -> asksToRecalculate(content));
+    this.decimalMark = decimalMark;
     this.sheet = sheet;
   }
 
-  static Workbook of(Source file, Optional<String> decimal, Optional<String> sheet) {
+  static Workbook of(Source file, Optional<String> decimalMark, Optional<String> sheet) {
     if (file.sizeBytes() > MAX_BYTES) {
       throw tooLarge(file.name());
     }
-    return new Workbook(file.name(), file.bytes(0, MAX_BYTES), decimal, sheet);
+    return new Workbook(file.name(), file.bytes(0, MAX_BYTES), decimalMark, sheet);
   }
 
   private static UnreadableTableException tooLarge(String file) {
@@ -82,7 +83,7 @@ final class Workbook implements Rows.Opener {
 
   @Override
   public Dialect dialect() {
-    return new Dialect(Optional.empty(), decimal, Optional.empty(), sheet);
+    return new Dialect(Optional.empty(), decimalMark, Optional.empty(), sheet);
   }
 
   @Override
@@ -138,7 +139,7 @@ final class Workbook implements Rows.Opener {
       return text(cell);
     }
     String saved = cell.getRawValue();
-    return saved == null || (uncomputed && saved.matches("0?"))
+    return saved == null || (formulasNotComputed && saved.matches("0?"))
         ? "=" + cell.getFormula()
         : text(cell);
   }
@@ -146,15 +147,15 @@ final class Workbook implements Rows.Opener {
   private void checkUnpackedSize(byte[] workbook) throws IOException {
     try (var zip = ZipFile.builder().setByteArray(workbook).get()) {
       for (var entry : Collections.list(zip.getEntries())) {
-        long most = IsoDateCells.isSheet(entry.getName()) ? MAX_SHEET_BYTES : MAX_BYTES;
+        long maxBytes = IsoDateCells.isSheet(entry.getName()) ? MAX_SHEET_BYTES : MAX_BYTES;
         try (InputStream in = zip.getInputStream(entry)) {
-          in.skipNBytes(Math.min(entry.getSize(), most));
+          in.skipNBytes(Math.min(entry.getSize(), maxBytes));
           if (in.read() >= 0) {
             throw tooLarge(file);
           }
         }
         try (InputStream in = zip.getInputStream(entry)) {
-          if (WorkbookHead.hasFarCell(in)) {
+          if (WorkbookHead.hasInvalidCellAddress(in)) {
             throw new IOException("a cell is beyond the last column");
           }
         }
@@ -165,23 +166,23 @@ final class Workbook implements Rows.Opener {
   /// Returns the configured sheet, or else the only sheet with at least two rows. If several
   /// qualify, it throws `AmbiguousFileException`, which asks the user to choose.
   private Sheet choose(ReadableWorkbook book) throws IOException {
-    List<Sheet> filled = new ArrayList<>();
+    List<Sheet> candidates = new ArrayList<>();
     for (Sheet one : book.getSheets().toList()) {
       try (Stream<Row> rows = one.openStream()) {
         if (sheet.isPresent() ? sheet.get().equals(one.getName()) : rows.limit(2).count() == 2) {
-          filled.add(one);
+          candidates.add(one);
         }
       }
     }
-    if (filled.isEmpty()) {
+    if (candidates.isEmpty()) {
       throw new UnreadableTableException(
           file,
           sheet.map(name -> "no sheet '" + name + "'").orElse("no sheet has rows"),
           "check the file");
     }
-    if (filled.size() > 1) {
+    if (candidates.size() > 1) {
       List<FormatQuestion.Choice> choices =
-          filled.stream()
+          candidates.stream()
               .map(one -> new FormatQuestion.Choice(one.getName(), "this sheet"))
               .toList();
       throw new AmbiguousFileException(
@@ -190,7 +191,7 @@ final class Workbook implements Rows.Opener {
               new FormatQuestion(
                   "dialect.sheet", "several sheets have rows, and one is analysed", choices)));
     }
-    return filled.getFirst();
+    return candidates.getFirst();
   }
 
   static String text(Cell cell) {

@@ -34,10 +34,10 @@ public record WorkbookHead(List<List<String>> rows, List<String> sheets) {
   /// sheet with this index. Only one workbook is read at a time, because the library keeps all its
   /// strings in memory.
   public static synchronized Optional<WorkbookHead> read(
-      Supplier<byte[]> file, int sheet, int mostRows, int mostColumns) {
+      Supplier<byte[]> file, int sheet, int maxRows, int maxColumns) {
     byte[] content = file.get();
     try {
-      if (!isBounded(content)) {
+      if (!isSafeToParse(content)) {
         return Optional.empty();
       }
       try (var book =
@@ -48,8 +48,8 @@ public record WorkbookHead(List<List<String>> rows, List<String> sheets) {
         return Optional.of(
             new WorkbookHead(
                 rows.filter(row -> row.getCellCount() > 0)
-                    .limit(mostRows)
-                    .map(row -> cells(row, mostColumns))
+                    .limit(maxRows)
+                    .map(row -> cells(row, maxColumns))
                     .toList(),
                 book.getSheets().limit(MAX_SHEETS).map(it -> clipped(it.getName())).toList()));
       }
@@ -69,14 +69,14 @@ public record WorkbookHead(List<List<String>> rows, List<String> sheets) {
     return text.length() > CELL_CHARACTERS ? text.substring(0, CELL_CHARACTERS) + "…" : text;
   }
 
-  private static boolean isBounded(byte[] content) throws IOException {
+  private static boolean isSafeToParse(byte[] content) throws IOException {
     try (var zip = ZipFile.builder().setByteArray(content).get()) {
       int left = MAX_UNPACKED_BYTES;
       for (var entry : Collections.list(zip.getEntries())) {
         try (InputStream in = zip.getInputStream(entry)) {
           byte[] part = in.readNBytes(left);
           left -= part.length;
-          if (left == 0 || hasFarCell(new ByteArrayInputStream(part))) {
+          if (left == 0 || hasInvalidCellAddress(new ByteArrayInputStream(part))) {
             return false;
           }
         }
@@ -88,7 +88,7 @@ public record WorkbookHead(List<List<String>> rows, List<String> sheets) {
   /// Whether a file inside the xlsx archive has a cell address that is invalid or out of range.
   /// This is checked first because the xlsx library allocates memory for all columns before a cell,
   /// however large its column number is.
-  static boolean hasFarCell(InputStream part) {
+  static boolean hasInvalidCellAddress(InputStream part) {
     XMLInputFactory factory = XMLInputFactory.newFactory();
     factory.setProperty(XMLInputFactory.SUPPORT_DTD, false);
     try {

@@ -39,7 +39,8 @@ public record ChunkBatch(List<EncryptedChunk> chunks) {
     int sizeBytes = 0;
     for (EncryptedChunk chunk : chunks) {
       Check.that(
-          chunk.id().volumeNumber() == chunks.getFirst().id().volumeNumber() && takes(chunk),
+          chunk.id().volumeNumber() == chunks.getFirst().id().volumeNumber()
+              && isSmallEnough(chunk),
           "chunk %s in a batch",
           chunk.id());
       sizeBytes += sizeBytes(chunk);
@@ -48,7 +49,7 @@ public record ChunkBatch(List<EncryptedChunk> chunks) {
   }
 
   /// Whether a chunk is small enough to be part of a batch.
-  public static boolean takes(EncryptedChunk chunk) {
+  public static boolean isSmallEnough(EncryptedChunk chunk) {
     return chunk.plainBytes() <= Limits.FRAME_BYTES;
   }
 
@@ -106,7 +107,7 @@ public record ChunkBatch(List<EncryptedChunk> chunks) {
       if (leftBytes < ENTRY_BYTES) {
         return Optional.empty();
       }
-      ByteBuffer entry = ByteBuffer.wrap(exactly(in, ENTRY_BYTES));
+      ByteBuffer entry = ByteBuffer.wrap(readFully(in, ENTRY_BYTES));
       var id = new ChunkId(volume.value(), entry.getLong());
       int plainBytes = entry.getInt();
       int recoveryBytes = entry.getInt();
@@ -119,7 +120,7 @@ public record ChunkBatch(List<EncryptedChunk> chunks) {
           || leftBytes < 0) {
         return Optional.empty();
       }
-      Bytes recovery = Bytes.copyOf(exactly(in, recoveryBytes));
+      Bytes recovery = Bytes.copyOf(readFully(in, recoveryBytes));
       chunks.add(
           new EncryptedChunk(id, plainBytes, recovery, new byte[encryptedBytes], encryptedBytes));
     }
@@ -132,7 +133,7 @@ public record ChunkBatch(List<EncryptedChunk> chunks) {
     return Optional.of(new ChunkBatch(chunks));
   }
 
-  private static byte[] exactly(DataInputStream in, int length) throws IOException {
+  private static byte[] readFully(DataInputStream in, int length) throws IOException {
     byte[] bytes = new byte[length];
     in.readFully(bytes);
     return bytes;

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 /// failure is one line on standard error.
 public final class CommandLine {
   /// When this variable is set to anything, failures are printed with their stack traces.
-  private static final String DEBUG = "MILLRACE_DEBUG";
+  private static final String DEBUG_VARIABLE = "MILLRACE_DEBUG";
 
   private static final Set<String> NODE_COMMANDS =
       Set.of("up", "down", "setup", "local", "monitor", "catalog", "mount", "workflow");
@@ -54,9 +54,9 @@ public final class CommandLine {
       Session.printError(terminal, e.whole() ? why : prefix(name) + why + seeAlso(why, name));
       return ExitStatus.WRONG_USAGE;
     } catch (MillraceException e) {
-      return failed(e, terminal, out);
+      return reportFailure(e, terminal, out);
     } catch (IOException e) {
-      return failed(
+      return reportFailure(
           new MillraceException(ErrorCode.IO_ERROR, String.valueOf(e.getMessage()), e),
           terminal,
           out);
@@ -65,7 +65,7 @@ public final class CommandLine {
           terminal,
           "limits: %s: raise this user's limits (ulimit -u, ulimit -v), or -Xmx in MILLRACE_JAVA_OPTS"
               .formatted(e.getMessage()));
-      trace(e, terminal);
+      printStackTraceIfDebugging(e, terminal);
       return ExitStatus.FAILED;
     } catch (RuntimeException | Error e) {
       Session.printError(
@@ -73,9 +73,9 @@ public final class CommandLine {
           "internal error: "
               + e
               + ": please run the command again with "
-              + DEBUG
+              + DEBUG_VARIABLE
               + "=1 and report the output");
-      trace(e, terminal);
+      printStackTraceIfDebugging(e, terminal);
       return ExitStatus.FAILED;
     }
   }
@@ -124,11 +124,11 @@ public final class CommandLine {
   // program.
   private static boolean asksForHelp(String name, List<String> words) {
     int end = words.indexOf("--");
-    List<String> own = end < 0 ? words : words.subList(0, end);
-    if (name.equals("run") && own.stream().noneMatch(CommandLine::isExec)) {
-      return !own.isEmpty() && isHelp(own.getFirst());
+    List<String> beforeSeparator = end < 0 ? words : words.subList(0, end);
+    if (name.equals("run") && beforeSeparator.stream().noneMatch(CommandLine::isExec)) {
+      return !beforeSeparator.isEmpty() && isHelp(beforeSeparator.getFirst());
     }
-    return own.stream().anyMatch(CommandLine::isHelp);
+    return beforeSeparator.stream().anyMatch(CommandLine::isHelp);
   }
 
   private static boolean isExec(String word) {
@@ -163,7 +163,8 @@ public final class CommandLine {
     return "";
   }
 
-  private static int failed(MillraceException failure, Terminal terminal, StandardOutput out) {
+  private static int reportFailure(
+      MillraceException failure, Terminal terminal, StandardOutput out) {
     out.flushQuietly(); // The output so far comes before the message.
     MillraceException named = out.failure().orElse(failure);
     if (BrokenPipe.is(named)) {
@@ -171,12 +172,12 @@ public final class CommandLine {
     }
     Session.printError(terminal, String.valueOf(named.getMessage()));
     FailureLog.print(named, terminal);
-    trace(named, terminal);
+    printStackTraceIfDebugging(named, terminal);
     return ExitStatus.FAILED;
   }
 
-  private static void trace(Throwable failure, Terminal terminal) {
-    if (terminal.context().variable(DEBUG).isEmpty()) {
+  private static void printStackTraceIfDebugging(Throwable failure, Terminal terminal) {
+    if (terminal.context().variable(DEBUG_VARIABLE).isEmpty()) {
       return;
     }
     for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
@@ -195,8 +196,8 @@ public final class CommandLine {
   // message is a question. For an unknown command, and for `help` itself, it refers to the list of
   // commands.
   private static String seeAlso(String message, String name) {
-    boolean own = Commands.names().contains(name) && !name.equals("help");
-    String page = "see 'millrace help" + (own ? " " + name : "") + "'";
+    boolean hasOwnPage = Commands.names().contains(name) && !name.equals("help");
+    String page = "see 'millrace help" + (hasOwnPage ? " " + name : "") + "'";
     return message.endsWith("?") ? " (" + page + ")" : ": " + page;
   }
 }

@@ -44,16 +44,16 @@ final class CompletionCommand implements Command {
   @Override
   public void run(Arguments arguments, Session session) {
     List<String> words = arguments.words();
-    String beginning = arguments.optionalWord(1).orElse("");
+    String typed = arguments.optionalWord(1).orElse("");
     switch (words.getFirst()) {
       case NAMES ->
-          names(beginning, session).stream()
+          names(typed, session).stream()
               .filter(name -> name.chars().noneMatch(Character::isISOControl))
               .forEach(session::line);
       case JOBS ->
-          session.jobs().list(JobFilter.ALL, idAfter(beginning), MAX_NAMES).entries().stream()
+          session.jobs().list(JobFilter.ALL, idAfter(typed), MAX_NAMES).entries().stream()
               .map(job -> job.job().id().toString())
-              .filter(id -> id.startsWith(beginning))
+              .filter(id -> id.startsWith(typed))
               .forEach(session::line);
       default -> {
         String shell = ValueParser.oneOf(ValueParser.WORD, words.getFirst(), "bash", "zsh");
@@ -66,47 +66,45 @@ final class CompletionCommand implements Command {
 
   /// Returns the smallest job ID that sorts after every ID with the typed prefix, if one exists.
   /// Jobs are listed in descending order, so the listing starts from there.
-  private static Optional<JobId> idAfter(String beginning) {
-    if (!beginning.matches("[0-9a-f]{1,32}") || beginning.matches("f+")) {
+  private static Optional<JobId> idAfter(String typed) {
+    if (!typed.matches("[0-9a-f]{1,32}") || typed.matches("f+")) {
       return Optional.empty();
     }
     BigInteger next =
-        new BigInteger(beginning, 16).add(BigInteger.ONE).shiftLeft(4 * (32 - beginning.length()));
+        new BigInteger(typed, 16).add(BigInteger.ONE).shiftLeft(4 * (32 - typed.length()));
     return Optional.of(
         new JobId(new Id128(next.shiftRight(Long.SIZE).longValue(), next.longValue())));
   }
 
   /// Returns the completions of a stored file's name: matching buckets, followed by a slash, or
   /// matching keys up to their next slash.
-  private static List<String> names(String beginning, Session session) {
+  private static List<String> names(String typed, Session session) {
     String scheme = ObjectName.SCHEME;
-    if (beginning.startsWith(scheme)) {
-      return paths(beginning.substring(scheme.length()), session).stream()
-          .map(scheme::concat)
-          .toList();
+    if (typed.startsWith(scheme)) {
+      return paths(typed.substring(scheme.length()), session).stream().map(scheme::concat).toList();
     }
-    boolean unfinished = !beginning.isEmpty() && scheme.startsWith(beginning);
-    List<String> found = new ArrayList<>(paths(beginning, session));
-    if (unfinished) {
+    boolean mayBeTypingScheme = !typed.isEmpty() && scheme.startsWith(typed);
+    List<String> found = new ArrayList<>(paths(typed, session));
+    if (mayBeTypingScheme) {
       paths("", session).forEach(path -> found.add(scheme + path));
     }
     return found;
   }
 
-  private static List<String> paths(String beginning, Session session) {
+  private static List<String> paths(String typed, Session session) {
     Files files = session.files();
-    int slash = beginning.indexOf('/');
+    int slash = typed.indexOf('/');
     if (slash < 0) {
       return files.buckets().stream()
           .map(bucket -> bucket.name() + "/")
-          .filter(name -> name.startsWith(beginning))
+          .filter(name -> name.startsWith(typed))
           .limit(MAX_NAMES)
           .toList();
     }
-    BucketName bucket = new BucketName(beginning.substring(0, slash));
+    BucketName bucket = new BucketName(typed.substring(0, slash));
     ListRequest request =
         new ListRequest(
-            bucket, beginning.substring(slash + 1), "/", false, Optional.empty(), MAX_NAMES);
+            bucket, typed.substring(slash + 1), "/", false, Optional.empty(), MAX_NAMES);
     StoredListing listing = new StoredListing(files, request);
     return listing.stream().limit(MAX_NAMES).map(item -> bucket + "/" + item.name()).toList();
   }

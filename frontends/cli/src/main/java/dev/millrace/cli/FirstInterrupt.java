@@ -12,7 +12,7 @@ final class FirstInterrupt implements Terminal.Registration {
 
   /// The original signal handler, or null once it has been restored.
   @GuardedBy("this")
-  private @Nullable Object usual;
+  private @Nullable Object originalHandler;
 
   private FirstInterrupt(String signal) {
     this.signal = signal;
@@ -31,7 +31,7 @@ final class FirstInterrupt implements Terminal.Registration {
   // The JDK has no supported API for signals, so this uses JLine, which the progress bar already
   // depends on.
   private synchronized void register(Runnable action) {
-    usual =
+    originalHandler =
         Signals.register(
             signal,
             () -> {
@@ -42,9 +42,9 @@ final class FirstInterrupt implements Terminal.Registration {
 
   @Override
   public synchronized void close() {
-    if (usual != null) {
-      Signals.unregister(signal, usual);
-      usual = null;
+    if (originalHandler != null) {
+      Signals.unregister(signal, originalHandler);
+      originalHandler = null;
     }
   }
 }

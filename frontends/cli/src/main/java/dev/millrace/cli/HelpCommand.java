@@ -57,8 +57,8 @@ final class HelpCommand implements Command {
     }
     Optional<ProgramPage> program = ProgramPages.find(name, session);
     if (program.isEmpty()) {
-      String meant = CommandSuggestion.suggestion(name, session.access());
-      throw new UsageException("no command or program '" + Text.printable(name) + "'" + meant);
+      String suggestion = CommandSuggestion.suggestion(name, session.access());
+      throw new UsageException("no command or program '" + Text.printable(name) + "'" + suggestion);
     }
     return PageText.of(program.get());
   }

@@ -32,8 +32,8 @@ final class SystemTerminal implements Terminal.Interrupts {
   private static final int OUT = 1;
   private static final int ERR = 2;
 
-  private final List<Runnable> actions = new CopyOnWriteArrayList<>();
-  private final CountDownLatch ended = new CountDownLatch(1);
+  private final List<Runnable> interruptActions = new CopyOnWriteArrayList<>();
+  private final CountDownLatch commandFinished = new CountDownLatch(1);
   private volatile int status = ExitStatus.FAILED;
   private volatile boolean stopping;
   private volatile boolean runsNode;
@@ -42,14 +42,14 @@ final class SystemTerminal implements Terminal.Interrupts {
   /// because the JVM is already exiting with the signal's status.
   int run(String[] args, NodeAccess access) {
     Runtime.getRuntime()
-        .addShutdownHook(Thread.ofPlatform().name("interrupt").unstarted(this::interrupted));
+        .addShutdownHook(Thread.ofPlatform().name("interrupt").unstarted(this::onShutdown));
     Runnable restoreConsole = Platform.current().useUtf8Console();
     try {
       status = CommandLine.run(RawArguments.arguments(args), access, terminal());
       return status;
     } finally {
       restoreConsole.run();
-      ended.countDown();
+      commandFinished.countDown();
       while (stopping) {
         LockSupport.park();
       }
@@ -87,8 +87,8 @@ final class SystemTerminal implements Terminal.Interrupts {
 
   @Override
   public Terminal.Registration on(Runnable action) {
-    actions.add(action);
-    return () -> actions.remove(action);
+    interruptActions.add(action);
+    return () -> interruptActions.remove(action);
   }
 
   @Override
@@ -98,16 +98,16 @@ final class SystemTerminal implements Terminal.Interrupts {
   }
 
   // The shutdown hook. It also runs when the command has ended normally, and then does nothing.
-  private void interrupted() {
-    if (ended.getCount() == 0) {
+  private void onShutdown() {
+    if (commandFinished.getCount() == 0) {
       return;
     }
     stopping = true;
-    for (Runnable action : actions) {
+    for (Runnable action : interruptActions) {
       action.run();
     }
     try {
-      if (!ended.await(GRACE_MILLIS, TimeUnit.MILLISECONDS)) {
+      if (!commandFinished.await(GRACE_MILLIS, TimeUnit.MILLISECONDS)) {
         Runtime.getRuntime().halt(runsNode ? ExitStatus.DONE : ExitStatus.FAILED);
       } else if (status == ExitStatus.DONE) {
         Runtime.getRuntime().halt(status);

@@ -24,7 +24,7 @@ final class AdminRoutes {
   private static final String ACCEPT_LEVEL = ApiNames.ROOT + "/sandbox/accept";
 
   /// The paths that each cluster node handles itself, instead of leaving them to the leader.
-  static final Set<String> OF_ONE_NODE = Set.of(SCRUB, DISKS, DOCTOR, ACCEPT_LEVEL);
+  static final Set<String> NODE_LOCAL_PATHS = Set.of(SCRUB, DISKS, DOCTOR, ACCEPT_LEVEL);
 
   static final List<CustomRoute<AdminRoutes>> ROUTES =
       List.of(

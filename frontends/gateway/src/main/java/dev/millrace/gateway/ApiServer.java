@@ -40,8 +40,8 @@ public final class ApiServer implements AutoCloseable {
   ///
   /// @param pages additional routes, such as the console's. The router doesn't authenticate routes
   ///   that are marked as open, so those must authenticate their callers themselves
-  /// @param notReady supplies the reason why the node currently can't serve requests, or empty if
-  ///   it can
+  /// @param notReadyReason supplies the reason why the node currently can't serve requests, or
+  ///   empty if it can
   /// @throws dev.millrace.base.MillraceException UNAVAILABLE if the address cannot be bound
   public static ApiServer start(
       ApiConfig config, Access access, List<Route> pages, Supplier<Optional<String>> notReady) {

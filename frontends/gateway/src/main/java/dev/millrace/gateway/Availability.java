@@ -24,14 +24,14 @@ public enum Availability {
   /// them failed.
   REDUNDANT;
 
-  private static final int MASTERS_TO_SPARE_ONE = 3;
+  private static final int MIN_MASTERS_TO_SURVIVE_FAILURE = 3;
 
   public boolean atLeast(Availability other) {
     return compareTo(other) >= 0;
   }
 
-  static Availability ofMachine(List<DiskInfo> disks, Redundancy ledger) {
-    return of(disks, disks.stream().anyMatch(DiskInfo::absent), ledger);
+  static Availability ofStandaloneNode(List<DiskInfo> disks, Redundancy redundancy) {
+    return of(disks, disks.stream().anyMatch(DiskInfo::absent), redundancy);
   }
 
   static Availability ofCluster(ClusterStatus status) {
@@ -39,29 +39,31 @@ public enum Availability {
         status.nodes().stream().filter(it -> it.member().has(Role.STORAGE)).toList();
     List<DiskInfo> disks =
         storage.stream()
-            .filter(it -> open(it) && it.member().standing() == Standing.SERVING)
+            .filter(it -> isConnected(it) && it.member().standing() == Standing.SERVING)
             .flatMap(it -> it.usage().disks().stream())
             .toList();
-    boolean partMissing =
-        !storage.stream().allMatch(Availability::open) || disks.stream().anyMatch(DiskInfo::absent);
-    Availability level = of(disks, partMissing, status.redundancy());
+    boolean diskOrNodeMissing =
+        !storage.stream().allMatch(Availability::isConnected)
+            || disks.stream().anyMatch(DiskInfo::absent);
+    Availability level = of(disks, diskOrNodeMissing, status.redundancy());
     boolean redundant =
-        !partMissing
+        !diskOrNodeMissing
             && status.redundancy().complete()
             && status.domains() > 1
-            && status.masters().size() >= MASTERS_TO_SPARE_ONE
+            && status.masters().size() >= MIN_MASTERS_TO_SURVIVE_FAILURE
             && status.masters().stream().allMatch(MasterStatus::answers);
     return (level == WRITE && redundant) ? REDUNDANT : level;
   }
 
-  private static boolean open(NodeStatus node) {
+  private static boolean isConnected(NodeStatus node) {
     return node.member().liveness() == Liveness.OPEN;
   }
 
   /// Determines the level from the disks. Lost files count only while a disk or node is missing, so
   /// that one permanently lost file doesn't take all others out of service.
-  private static Availability of(List<DiskInfo> disks, boolean partMissing, Redundancy ledger) {
-    if (disks.stream().allMatch(DiskInfo::absent) || (partMissing && ledger.lost() > 0)) {
+  private static Availability of(
+      List<DiskInfo> disks, boolean diskOrNodeMissing, Redundancy redundancy) {
+    if (disks.stream().allMatch(DiskInfo::absent) || (diskOrNodeMissing && redundancy.lost() > 0)) {
       return CATALOG;
     }
     return disks.stream().anyMatch(it -> it.writable() && it.freeBytes() > it.headRoomBytes())

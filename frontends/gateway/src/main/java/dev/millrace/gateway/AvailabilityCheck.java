@@ -35,24 +35,25 @@ public final class AvailabilityCheck {
 
   /// Returns the current level, or `NONE` if the store doesn't respond in time.
   public Availability current() {
-    return shared()
+    return currentOrNewCheck()
         .exceptionally(_ -> Availability.NONE)
         .completeOnTimeout(Availability.NONE, LONGEST_WAIT.toMillis(), TimeUnit.MILLISECONDS)
         .join();
   }
 
-  private synchronized CompletableFuture<Availability> shared() {
+  private synchronized CompletableFuture<Availability> currentOrNewCheck() {
     if (latest == null
         || (latest.isDone() && clock.nanoTime() - startNanos >= CACHE_LIFETIME.toNanos())) {
       startNanos = clock.nanoTime();
       latest =
-          CompletableFuture.supplyAsync(this::look, Thread.ofVirtual().name("availability")::start);
+          CompletableFuture.supplyAsync(
+              this::queryAvailability, Thread.ofVirtual().name("availability")::start);
     }
     return latest;
   }
 
   /// Asks the store for its state. The buckets are listed only to test that the catalog responds.
-  private Availability look() {
+  private Availability queryAvailability() {
     Admin admin = millrace.admin();
     var _ = millrace.files().buckets();
     return admin
@@ -60,7 +61,7 @@ public final class AvailabilityCheck {
         .status()
         .map(Availability::ofCluster)
         .orElseGet(() ->
-            Availability.ofMachine(
+            Availability.ofStandaloneNode(
                 admin.nodes().getFirst().disks(), admin.ledger(false).redundancy()));
   }
 }

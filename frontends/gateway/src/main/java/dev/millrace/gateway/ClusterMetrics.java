@@ -73,59 +73,60 @@ final class ClusterMetrics {
   void update() {
     gauges.values().forEach(gauge -> gauge.register(List.of(), true));
     List.of(clusterSource, resourceSource, dutySource).forEach(MetricSource::start);
-    showNodes(millrace.admin().nodes());
-    clusterSource.await().ifPresentOrElse(this::showWithQuorum, this::showWithoutQuorum);
-    resourceSource.await().ifPresent(this::showResources);
-    dutySource.await().ifPresent(this::showDuties);
+    publishNodes(millrace.admin().nodes());
+    clusterSource.await().ifPresentOrElse(this::publishWithQuorum, this::publishWithoutQuorum);
+    resourceSource.await().ifPresent(this::publishResources);
+    dutySource.await().ifPresent(this::publishDuties);
   }
 
-  private void showWithQuorum(Optional<ClusterStatus> cluster) {
+  private void publishWithQuorum(Optional<ClusterStatus> cluster) {
     backupSource.start();
     jobSource.start();
-    show("millrace.quorum", 1);
-    cluster.ifPresentOrElse(this::show, () -> show(millrace.admin().ledger(false)));
-    backupSource.await().ifPresent(this::showBackups);
-    jobSource.await().ifPresent(this::showJobs);
+    publish("millrace.quorum", 1);
+    cluster.ifPresentOrElse(this::publish, () -> publish(millrace.admin().ledger(false)));
+    backupSource.await().ifPresent(this::publishBackups);
+    jobSource.await().ifPresent(this::publishJobs);
   }
 
   /// Publishes the metrics for a cluster that has no quorum. There is then no leader to declare
   /// nodes lost, so this gateway reports the nodes that don't respond as lost. Alerting rules from
   /// earlier releases depend on that. See decision 231.
-  private void showWithoutQuorum() {
-    show("millrace.quorum", 0);
-    show("millrace.healthy", 0);
-    show("millrace.problems", 1);
-    show(
+  private void publishWithoutQuorum() {
+    publish("millrace.quorum", 0);
+    publish("millrace.healthy", 0);
+    publish("millrace.problems", 1);
+    publish(
         "millrace.node.lost",
         resourceSource.await().orElse(List.of()).stream()
             .map(node -> MultiGauge.Row.of(tags(node), node.error().isPresent() ? 1 : 0)));
   }
 
-  private void showResources(List<NodeResources> nodes) {
+  private void publishResources(List<NodeResources> nodes) {
     Map<Tags, ResourceSample> all = new LinkedHashMap<>();
     nodes.forEach(node -> node.current().ifPresent(it -> all.put(tags(node), it)));
-    show("millrace.machine.cpu.ratio", all, it -> it.cpuPercent() / 100.0);
-    show("millrace.machine.memory.used.bytes", all, ResourceSample::memoryUsedBytes);
-    show("millrace.machine.memory.total.bytes", all, ResourceSample::memoryTotalBytes);
-    show("millrace.machine.disk.read.bytes.per.second", all, it -> it.disk().inBytesPerSecond());
-    show("millrace.machine.disk.write.bytes.per.second", all, it -> it.disk().outBytesPerSecond());
-    show(
+    publish("millrace.machine.cpu.ratio", all, it -> it.cpuPercent() / 100.0);
+    publish("millrace.machine.memory.used.bytes", all, ResourceSample::memoryUsedBytes);
+    publish("millrace.machine.memory.total.bytes", all, ResourceSample::memoryTotalBytes);
+    publish("millrace.machine.disk.read.bytes.per.second", all, it -> it.disk().inBytesPerSecond());
+    publish(
+        "millrace.machine.disk.write.bytes.per.second", all, it -> it.disk().outBytesPerSecond());
+    publish(
         "millrace.machine.network.receive.bytes.per.second",
         all,
         it -> it.network().inBytesPerSecond());
-    show(
+    publish(
         "millrace.machine.network.transmit.bytes.per.second",
         all,
         it -> it.network().outBytesPerSecond());
-    show("millrace.node.running.tasks", all, ResourceSample::runningTasks);
+    publish("millrace.node.running.tasks", all, ResourceSample::runningTasks);
   }
 
   private static Tags tags(NodeResources node) {
     return Tags.of("node", node.node(), "machine", node.machine());
   }
 
-  private void showJobs(JobCounts counts) {
-    show(
+  private void publishJobs(JobCounts counts) {
+    publish(
         "millrace.jobs",
         Stream.of(JobState.values())
             .map(state ->
@@ -133,7 +134,7 @@ final class ClusterMetrics {
                     Tags.of("state", state.name().toLowerCase(Locale.ROOT)), counts.of(state))));
   }
 
-  private void showNodes(List<NodeInfo> all) {
+  private void publishNodes(List<NodeInfo> all) {
     Map<Tags, NodeInfo> nodes = new LinkedHashMap<>();
     Map<Tags, DiskInfo> disks = new LinkedHashMap<>();
     for (NodeInfo node : all) {
@@ -141,36 +142,36 @@ final class ClusterMetrics {
       nodes.put(tags, node);
       node.disks().forEach(disk -> disks.put(tags.and("disk", disk.id().toString()), disk));
     }
-    show("millrace.node.slots", nodes, NodeInfo::slots);
-    show("millrace.node.chunks", nodes, NodeInfo::chunks);
-    show("millrace.node.stored.bytes", nodes, NodeInfo::storedBytes);
-    show("millrace.node.damaged.chunks", nodes, NodeInfo::damagedChunks);
-    show("millrace.disk.capacity.bytes", disks, DiskInfo::capacityBytes);
-    show("millrace.disk.free.bytes", disks, DiskInfo::freeBytes);
-    show("millrace.disk.head.room.bytes", disks, DiskInfo::headRoomBytes);
-    show("millrace.disk.writable", disks, disk -> disk.writable() ? 1 : 0);
+    publish("millrace.node.slots", nodes, NodeInfo::slots);
+    publish("millrace.node.chunks", nodes, NodeInfo::chunks);
+    publish("millrace.node.stored.bytes", nodes, NodeInfo::storedBytes);
+    publish("millrace.node.damaged.chunks", nodes, NodeInfo::damagedChunks);
+    publish("millrace.disk.capacity.bytes", disks, DiskInfo::capacityBytes);
+    publish("millrace.disk.free.bytes", disks, DiskInfo::freeBytes);
+    publish("millrace.disk.head.room.bytes", disks, DiskInfo::headRoomBytes);
+    publish("millrace.disk.writable", disks, disk -> disk.writable() ? 1 : 0);
   }
 
-  private void showDuties(List<DutyStatus> duties) {
-    showDuties("millrace.duty.failures", duties, DutyStatus::failures);
-    showDuties(
+  private void publishDuties(List<DutyStatus> duties) {
+    publishDuties("millrace.duty.failures", duties, DutyStatus::failures);
+    publishDuties(
         "millrace.duty.failing",
         duties,
         duty -> duty.failures().map(_ -> duty.state() == DutyCondition.FAILING ? 1L : 0L));
-    showDuties("millrace.duty.overdue", duties, duty -> duty.overdue().map(it -> it ? 1L : 0L));
-    showDuties(
+    publishDuties("millrace.duty.overdue", duties, duty -> duty.overdue().map(it -> it ? 1L : 0L));
+    publishDuties(
         "millrace.duty.unknown",
         duties,
         duty -> duty.state() == DutyCondition.UNKNOWN ? Optional.of(1L) : Optional.empty());
   }
 
-  private void showDuties(
-      String name, List<DutyStatus> duties, Function<DutyStatus, Optional<Long>> figure) {
-    show(
+  private void publishDuties(
+      String name, List<DutyStatus> duties, Function<DutyStatus, Optional<Long>> metricValue) {
+    publish(
         name,
         duties.stream()
             .flatMap(duty ->
-                figure
+                metricValue
                     .apply(duty)
                     .map(it ->
                         MultiGauge.Row.of(Tags.of("node", duty.node(), "duty", duty.name()), it))
@@ -179,37 +180,37 @@ final class ClusterMetrics {
 
   /// Publishes the backup metrics. The age is infinite if there is no successful backup, so that an
   /// alerting rule on the age catches that case too.
-  private void showBackups(BackupStatus status) {
-    show(
+  private void publishBackups(BackupStatus status) {
+    publish(
         "millrace.backup.age.seconds",
         status
             .lastGoodMillis()
             .map(millis -> (Clock.system().currentMillis() - millis) / 1e3)
             .orElse(Double.POSITIVE_INFINITY));
-    show("millrace.backup.targets", status.targets().size());
-    show(
+    publish("millrace.backup.targets", status.targets().size());
+    publish(
         "millrace.backup.targets.failing",
         status.targets().stream().filter(it -> it.failure().isPresent()).count());
-    show("millrace.paused", status.paused().isPresent() ? 1 : 0);
+    publish("millrace.paused", status.paused().isPresent() ? 1 : 0);
   }
 
-  private void show(LedgerReport status) {
+  private void publish(LedgerReport status) {
     Redundancy ledger = status.redundancy();
-    show("millrace.healthy", status.healthy() ? 1 : 0);
-    show("millrace.problems", status.problems().stream().filter(one -> !one.reminder()).count());
-    show("millrace.ledger.counting", ledger.counting() ? 1 : 0);
-    show("millrace.ledger.versions", ledger.versions());
-    show("millrace.ledger.lost", ledger.lost());
-    show("millrace.ledger.at.risk", ledger.atRisk());
-    show("millrace.ledger.below.target", ledger.belowTarget());
-    show("millrace.repair.active", ledger.repairing().active());
-    show("millrace.repair.volumes", ledger.repairing().volumes());
-    show("millrace.repair.bytes", ledger.repairing().bytes());
+    publish("millrace.healthy", status.healthy() ? 1 : 0);
+    publish("millrace.problems", status.problems().stream().filter(one -> !one.reminder()).count());
+    publish("millrace.ledger.counting", ledger.counting() ? 1 : 0);
+    publish("millrace.ledger.versions", ledger.versions());
+    publish("millrace.ledger.lost", ledger.lost());
+    publish("millrace.ledger.at.risk", ledger.atRisk());
+    publish("millrace.ledger.below.target", ledger.belowTarget());
+    publish("millrace.repair.active", ledger.repairing().active());
+    publish("millrace.repair.volumes", ledger.repairing().volumes());
+    publish("millrace.repair.bytes", ledger.repairing().bytes());
   }
 
-  private void show(ClusterStatus status) {
-    show(status.report());
-    show(
+  private void publish(ClusterStatus status) {
+    publish(status.report());
+    publish(
         "millrace.node.lost",
         status.members().stream()
             .map(member ->
@@ -218,18 +219,18 @@ final class ClusterMetrics {
                     member.liveness() == Liveness.LOST ? 1 : 0)));
   }
 
-  private <T> void show(String name, Map<Tags, T> things, Function<T, Number> figure) {
-    show(
+  private <T> void publish(String name, Map<Tags, T> itemsByTags, Function<T, Number> metricValue) {
+    publish(
         name,
-        things.entrySet().stream()
-            .map(it -> MultiGauge.Row.of(it.getKey(), figure.apply(it.getValue()))));
+        itemsByTags.entrySet().stream()
+            .map(it -> MultiGauge.Row.of(it.getKey(), metricValue.apply(it.getValue()))));
   }
 
-  private void show(String name, Number value) {
-    show(name, Stream.of(MultiGauge.Row.of(Tags.empty(), value)));
+  private void publish(String name, Number value) {
+    publish(name, Stream.of(MultiGauge.Row.of(Tags.empty(), value)));
   }
 
-  private void show(String name, Stream<MultiGauge.Row<?>> rows) {
+  private void publish(String name, Stream<MultiGauge.Row<?>> rows) {
     gauges
         .computeIfAbsent(name, _ -> MultiGauge.builder(name).register(registry))
         .register(rows.toList(), true);

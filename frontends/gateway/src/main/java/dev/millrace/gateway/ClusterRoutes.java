@@ -108,7 +108,7 @@ final class ClusterRoutes {
   }
 
   private void setPolicy(Exchange exchange, Map<String, String> path) {
-    JsonObject body = body(exchange, "policy", "fullWrites");
+    JsonObject body = readBodyWithFields(exchange, "policy", "fullWrites");
     Json.respond(
         exchange,
         ListJson.of(
@@ -128,7 +128,7 @@ final class ClusterRoutes {
   }
 
   private void finishUpgrade(Exchange exchange, Map<String, String> path) {
-    var _ = body(exchange);
+    var _ = readBodyWithFields(exchange);
     Json.respond(exchange, new JsonObject().with("format", cluster.finishUpgrade()));
   }
 
@@ -138,7 +138,7 @@ final class ClusterRoutes {
   }
 
   private void createToken(Exchange exchange, Map<String, String> path) {
-    JsonObject body = body(exchange, "roles", "uses", "lifeMillis");
+    JsonObject body = readBodyWithFields(exchange, "roles", "uses", "lifeMillis");
     String token =
         cluster.createToken(
             ClusterJson.roles(body),
@@ -158,7 +158,7 @@ final class ClusterRoutes {
   }
 
   private void issueClientKey(Exchange exchange, Map<String, String> path) {
-    JsonObject body = body(exchange, "name", "rights");
+    JsonObject body = readBodyWithFields(exchange, "name", "rights");
     Set<ClientRight> rights = ClientRight.parseAll(body.texts("rights"));
     Json.respond(exchange, ClientJson.of(cluster.issueClientKey(body.text("name"), rights)));
   }
@@ -169,7 +169,8 @@ final class ClusterRoutes {
   }
 
   private void addMasters(Exchange exchange, Map<String, String> path) {
-    cluster.addMasters(body(exchange, "nodes").texts("nodes").stream().map(NodeId::parse).toList());
+    cluster.addMasters(
+        readBodyWithFields(exchange, "nodes").texts("nodes").stream().map(NodeId::parse).toList());
     exchange.respond(Response.empty());
   }
 
@@ -179,7 +180,7 @@ final class ClusterRoutes {
   }
 
   private void drain(Exchange exchange, Map<String, String> path) {
-    var _ = body(exchange);
+    var _ = readBodyWithFields(exchange);
     cluster.drain(node(path));
     exchange.respond(Response.empty());
   }
@@ -194,7 +195,7 @@ final class ClusterRoutes {
     return NodeId.parse(path.getOrDefault("node", ""));
   }
 
-  private static JsonObject body(Exchange exchange, String... fields) {
+  private static JsonObject readBodyWithFields(Exchange exchange, String... fields) {
     return Json.read(exchange, Json.REQUEST_BYTES).allow(Set.of(fields));
   }
 }

@@ -17,7 +17,7 @@ import java.util.Set;
 /// recognized by a `Host` header that isn't one of the node's names. See decision 46.
 final class CsrfGuard implements HttpHandler {
   private static final int MISDIRECTED_REQUEST = 421;
-  private static final Set<String> READING = Set.of("GET", "HEAD", "OPTIONS");
+  private static final Set<String> READ_METHODS = Set.of("GET", "HEAD", "OPTIONS");
 
   private final ApiConfig config;
   private volatile HostNames hosts;
@@ -74,22 +74,24 @@ final class CsrfGuard implements HttpHandler {
   /// write that the browser marks as cross-site needs a bearer token and no cookie, and any write
   /// with a cookie needs an `Origin` header.
   private void checkSite(Exchange exchange, String authority) {
-    Optional<String> relation = exchange.header("Sec-Fetch-Site");
-    if (relation.filter(value -> value.equals("same-origin") || value.equals("none")).isPresent()) {
+    Optional<String> fetchSite = exchange.header("Sec-Fetch-Site");
+    if (fetchSite
+        .filter(value -> value.equals("same-origin") || value.equals("none"))
+        .isPresent()) {
       return;
     }
     Optional<String> origin = exchange.header("Origin");
     if (origin.isPresent() && !isOwn(origin.get(), authority, exchange.secure())) {
       throw fromAnotherSite("origin '" + Text.printable(origin.get()) + "'");
     }
-    if (READING.contains(exchange.method())) {
+    if (READ_METHODS.contains(exchange.method())) {
       return;
     }
-    boolean cookie = exchange.hasCookies();
-    if (relation.isPresent() && (cookie || !hasBearerToken(exchange))) {
+    boolean hasCookies = exchange.hasCookies();
+    if (fetchSite.isPresent() && (hasCookies || !hasBearerToken(exchange))) {
       throw fromAnotherSite("request");
     }
-    if (origin.isEmpty() && cookie) {
+    if (origin.isEmpty() && hasCookies) {
       throw new MillraceException(
           ErrorCode.ACCESS_DENIED,
           "request: it has a cookie, but no Origin header: send that header, or use a bearer token instead of the cookie");

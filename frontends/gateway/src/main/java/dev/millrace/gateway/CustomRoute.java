@@ -27,7 +27,7 @@ record CustomRoute<G>(RouteSchema schema, Handler<G> handler) {
 
   /// Returns routes that use the same `group` instance for every request, and check no permission.
   static <G> List<Route> boundTo(G group, List<CustomRoute<G>> routes) {
-    return routes.stream().map(route -> route.served(false, _ -> group)).toList();
+    return routes.stream().map(route -> route.toRoute(false, _ -> group)).toList();
   }
 
   /// Converts this declaration to a route that a router can serve.
@@ -35,7 +35,7 @@ record CustomRoute<G>(RouteSchema schema, Handler<G> handler) {
   /// @param open whether the route needs no authentication
   /// @param group returns the route group for a request's caller, or throws if the caller isn't
   ///   allowed
-  Route served(boolean open, Function<Exchange, G> group) {
+  Route toRoute(boolean open, Function<Exchange, G> group) {
     return new Route(
         schema.method(),
         schema.template(),

@@ -45,12 +45,13 @@ final class HealthRoutes {
                       200, "Metrics in the Prometheus text format", Body.bytes("text/plain")))
               .handledBy(HealthRoutes::metrics));
 
-  private final Supplier<Optional<String>> notReady;
+  private final Supplier<Optional<String>> notReadyReason;
   private final ApiMetrics metrics;
   private final IntSupplier connections;
 
-  HealthRoutes(Supplier<Optional<String>> notReady, ApiMetrics metrics, IntSupplier connections) {
-    this.notReady = notReady;
+  HealthRoutes(
+      Supplier<Optional<String>> notReadyReason, ApiMetrics metrics, IntSupplier connections) {
+    this.notReadyReason = notReadyReason;
     this.metrics = metrics;
     this.connections = connections;
   }
@@ -60,7 +61,7 @@ final class HealthRoutes {
   }
 
   private void ready(Exchange exchange, Map<String, String> path) {
-    Optional<String> reason = notReady.get();
+    Optional<String> reason = notReadyReason.get();
     if (reason.isEmpty()) {
       Json.respond(exchange, new JsonObject().with("status", "ready"));
     } else {

@@ -24,17 +24,17 @@ import java.util.concurrent.ConcurrentHashMap;
 public final class HostNames {
   private final Set<String> names = new LinkedHashSet<>();
   private final Set<InetAddress> addresses = ConcurrentHashMap.newKeySet();
-  private final boolean wide;
+  private final boolean listensBeyondLoopback;
 
   /// @param bind the address or host name that the gateway listens on
   /// @param hosts the host names that other nodes and command-line clients use for this gateway
   public HostNames(String bind, List<String> hosts, Site site) {
-    this.wide = !Hosts.isLoopback(bind);
+    this.listensBeyondLoopback = !Hosts.isLoopback(bind);
     List<String> all = new ArrayList<>(List.of("localhost", "127.0.0.1", "::1", bind));
     all.addAll(hosts);
     all.addAll(site.names());
     site.url().map(URI::getHost).ifPresent(all::add);
-    if (wide) {
+    if (listensBeyondLoopback) {
       machineName().ifPresent(name -> all.addAll(List.of(name, name.split("\\.", 2)[0])));
     }
     for (String host : all) {
@@ -56,7 +56,7 @@ public final class HostNames {
       return true;
     }
     // The machine may have gained an address since the node started.
-    if (wide) {
+    if (listensBeyondLoopback) {
       addresses.addAll(machineAddresses());
     }
     return addresses.contains(address.get());
@@ -65,7 +65,7 @@ public final class HostNames {
   /// Returns all currently known names and addresses, for use in a certificate.
   public List<String> all() {
     Set<String> all = new LinkedHashSet<>(names);
-    if (wide) {
+    if (listensBeyondLoopback) {
       machineAddresses().forEach(address -> all.add(address.getHostAddress().split("%", 2)[0]));
     }
     return List.copyOf(all);

@@ -38,10 +38,10 @@ import java.util.function.Function;
 /// The HTTP routes that submit, list, follow and cancel jobs. A gateway serves them to users, and
 /// the primary balancer (the active job scheduler) serves them to gateways.
 final class JobRoutes {
-  private static final long COLLECT_MILLIS = 200;
+  private static final long PROGRESS_BATCH_MILLIS = 200;
 
   private static final String IDEMPOTENCY_KEY = "Idempotency-Key";
-  private static final String OWNER = "Only the jobs of the account with this id";
+  private static final String OWNER_DESCRIPTION = "Only the jobs of the account with this id";
   private static final String JOB = ApiNames.ROOT + "/jobs/{job}";
 
   static final List<CustomRoute<JobRoutes>> ROUTES =
@@ -55,7 +55,7 @@ final class JobRoutes {
               .responds(JobSchemas.Progress.class)
               .handledBy(JobRoutes::submit),
           RouteSchema.of("list-jobs", "GET /jobs", "Lists the jobs, newest first")
-              .query("owner", String.class, OWNER)
+              .query("owner", String.class, OWNER_DESCRIPTION)
               .query("unfinished", boolean.class, "Lists only unfinished jobs")
               .query("run", String.class, "Lists only the steps of this workflow run")
               .query("limit", int.class, "The maximum number of jobs per page")
@@ -63,7 +63,7 @@ final class JobRoutes {
               .responds(JobSchemas.JobList.class)
               .handledBy(JobRoutes::list),
           RouteSchema.of("count-jobs", "GET /jobs/counts", "Counts the jobs in each state")
-              .query("owner", String.class, OWNER)
+              .query("owner", String.class, OWNER_DESCRIPTION)
               .responds(JobSchemas.JobCounts.class)
               .handledBy(JobRoutes::count),
           RouteSchema.of("get-job", "GET /jobs/{job}", "Shows the progress of a job")
@@ -123,36 +123,36 @@ final class JobRoutes {
               .handledBy(JobRoutes::instructions));
 
   private final Jobs jobs;
-  private final Function<JsonObject, JobRequest> requests;
-  private final LargeRequests large;
-  private final BiFunction<Exchange, String, Jobs> idempotent;
+  private final Function<JsonObject, JobRequest> requestParser;
+  private final LargeRequests largeRequests;
+  private final BiFunction<Exchange, String, Jobs> jobsForIdempotencyKey;
 
-  /// @param requests parses the JSON of a job request
-  /// @param idempotent returns the caller's job interface for an idempotency key
+  /// @param requestParser parses the JSON of a job request
+  /// @param jobsForIdempotencyKey returns the caller's job interface for an idempotency key
   JobRoutes(
       Jobs jobs,
-      Function<JsonObject, JobRequest> requests,
-      LargeRequests large,
-      BiFunction<Exchange, String, Jobs> idempotent) {
-    this.idempotent = idempotent;
-    this.requests = requests;
-    this.large = large;
+      Function<JsonObject, JobRequest> requestParser,
+      LargeRequests largeRequests,
+      BiFunction<Exchange, String, Jobs> jobsForIdempotencyKey) {
+    this.jobsForIdempotencyKey = jobsForIdempotencyKey;
+    this.requestParser = requestParser;
+    this.largeRequests = largeRequests;
     this.jobs = jobs;
   }
 
   /// Returns the routes that the primary balancer serves to gateways. The gateway chooses a new
   /// job's ID, so that it can safely retry the request.
   static List<Route> ofPrimary(PrimaryJobs primary) {
-    JobRoutes usual =
+    JobRoutes sharedRoutes =
         new JobRoutes(primary, JobJson::request, new LargeRequests(), (_, _) -> primary);
-    List<Route> routes = new ArrayList<>(CustomRoute.boundTo(usual, ROUTES));
+    List<Route> routes = new ArrayList<>(CustomRoute.boundTo(sharedRoutes, ROUTES));
     routes.add(
         Route.of(
             "PUT",
             JOB,
             (exchange, path) -> {
               JobProgress job =
-                  usual.large.run(
+                  sharedRoutes.largeRequests.run(
                       exchange,
                       json ->
                           ReadScope.call(() -> primary.submit(job(path), JobJson.request(json))));
@@ -171,7 +171,7 @@ final class JobRoutes {
   }
 
   /// Whether a request path belongs to one of the routes in this class.
-  static boolean covers(String path) {
+  static boolean isJobPath(String path) {
     return path.startsWith(ApiNames.ROOT + "/jobs")
         || path.equals(ApiNames.ROOT + "/instructions")
         || path.equals(ApiNames.ROOT + "/capacity");
@@ -183,9 +183,10 @@ final class JobRoutes {
 
   private void submit(Exchange exchange, Map<String, String> path) {
     JobProgress job =
-        large.run(
+        largeRequests.run(
             exchange,
-            json -> ReadScope.call(() -> jobsFor(exchange, json).submit(requests.apply(json))));
+            json ->
+                ReadScope.call(() -> jobsFor(exchange, json).submit(requestParser.apply(json))));
     Json.respond(exchange, JobJson.of(job));
   }
 
@@ -198,7 +199,7 @@ final class JobRoutes {
         .map(key -> {
           MessageDigest digest = Digests.sha256();
           digest.update(body.bytes());
-          return idempotent.apply(
+          return jobsForIdempotencyKey.apply(
               exchange, Text.hex(digest.digest(key.getBytes(StandardCharsets.UTF_8))));
         })
         .orElse(jobs);
@@ -237,11 +238,11 @@ final class JobRoutes {
   /// Waits for progress. The end of a job is reported immediately, but other changes are batched
   /// briefly, because one request per short task would cost as much as the task itself.
   private JobProgress await(JobId id, long revision, long waitMillis) {
-    long collectMillis = revision > 0 ? Math.min(waitMillis, COLLECT_MILLIS) : 0;
-    JobProgress progress = jobs.await(id, Long.MAX_VALUE, Duration.ofMillis(collectMillis));
+    long batchMillis = revision > 0 ? Math.min(waitMillis, PROGRESS_BATCH_MILLIS) : 0;
+    JobProgress progress = jobs.await(id, Long.MAX_VALUE, Duration.ofMillis(batchMillis));
     return progress.revision() > revision
         ? progress
-        : jobs.await(id, revision, Duration.ofMillis(waitMillis - collectMillis));
+        : jobs.await(id, revision, Duration.ofMillis(waitMillis - batchMillis));
   }
 
   /// Streams a job's result while the job is still producing it. A failure after the first bytes
@@ -326,12 +327,13 @@ final class JobRoutes {
   }
 
   private void instructions(Exchange exchange, Map<String, String> path) {
-    List<InstructionInfo> wanted =
+    List<InstructionInfo> matchingInstructions =
         exchange
             .query()
             .optional("name")
             .map(name -> List.of(jobs.instruction(name)))
             .orElseGet(jobs::instructions);
-    Json.respond(exchange, new JsonObject().withObjects("instructions", wanted, JobJson::of));
+    Json.respond(
+        exchange, new JsonObject().withObjects("instructions", matchingInstructions, JobJson::of));
   }
 }

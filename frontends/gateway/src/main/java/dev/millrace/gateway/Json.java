@@ -51,13 +51,13 @@ final class Json {
       String cursor,
       IntFunction<Page<E>> page,
       Supplier<Stream<E>> all,
-      Function<E, JsonObject> write) {
+      Function<E, JsonObject> toJson) {
     Optional<Long> limit = exchange.query().number("limit", 1, Limits.PAGE_ENTRIES);
     if (limit.isPresent() || exchange.query().optional(cursor).isPresent()) {
       Page<E> part = page.apply(limit.map(Long::intValue).orElse(Limits.PAGE_ENTRIES));
       respond(
           exchange,
-          new JsonObject().withObjects(name, part.entries(), write).with("last", part.last()));
+          new JsonObject().withObjects(name, part.entries(), toJson).with("last", part.last()));
       return;
     }
     Iterator<E> entries = all.get().iterator();
@@ -72,7 +72,7 @@ final class Json {
             if (!first) {
               out.write(',');
             }
-            out.write(write.apply(entries.next()).bytes());
+            out.write(toJson.apply(entries.next()).bytes());
           }
           out.write("]}".getBytes(UTF_8));
           out.flush();
@@ -105,8 +105,8 @@ final class Json {
 
   /// Parses a body.
   ///
-  /// @param mostHeapBytes the memory that the parsed object may take
-  static JsonObject parse(byte[] body, long mostHeapBytes) {
-    return body.length == 0 ? new JsonObject() : JsonObject.parse(body, mostHeapBytes);
+  /// @param maxHeapBytes the memory that the parsed object may take
+  static JsonObject parse(byte[] body, long maxHeapBytes) {
+    return body.length == 0 ? new JsonObject() : JsonObject.parse(body, maxHeapBytes);
   }
 }

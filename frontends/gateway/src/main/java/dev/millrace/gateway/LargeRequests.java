@@ -31,35 +31,35 @@ final class LargeRequests {
   private static final long WAIT_SECONDS = 10;
 
   private final Semaphore budget = new Semaphore(BUDGET_KIB, true);
-  private final Semaphore turn = new Semaphore(1, true);
+  private final Semaphore executionLock = new Semaphore(1, true);
 
   /// Reads a request's body and passes it to `action`.
   ///
   /// @throws MillraceException BUSY if other requests hold the budget for too long, TOO_LARGE
   <T> T run(Exchange exchange, Function<JsonObject, T> action) {
-    long announced = exchange.bodyBytes().orElse(MAX_BYTES);
-    if (announced <= SMALL_BYTES) {
+    long declaredBytes = exchange.bodyBytes().orElse(MAX_BYTES);
+    if (declaredBytes <= SMALL_BYTES) {
       return action.apply(Json.parse(exchange.body(SMALL_BYTES), SMALL_HEAP_BYTES));
     }
-    int needed = (int) (Math.min(announced, MAX_BYTES) / ByteUnits.KIB) + 1;
-    take(budget, needed);
+    int neededKib = (int) (Math.min(declaredBytes, MAX_BYTES) / ByteUnits.KIB) + 1;
+    acquireOrFailBusy(budget, neededKib);
     try {
       byte[] body = exchange.body(MAX_BYTES);
       if (body.length <= SMALL_BYTES) {
         return action.apply(Json.parse(body, SMALL_HEAP_BYTES));
       }
-      take(turn, 1);
+      acquireOrFailBusy(executionLock, 1);
       try {
         return action.apply(Json.parse(body, MAX_HEAP_BYTES));
       } finally {
-        turn.release();
+        executionLock.release();
       }
     } finally {
-      budget.release(needed);
+      budget.release(neededKib);
     }
   }
 
-  private static void take(Semaphore semaphore, int permits) {
+  private static void acquireOrFailBusy(Semaphore semaphore, int permits) {
     try {
       if (semaphore.tryAcquire(permits, WAIT_SECONDS, TimeUnit.SECONDS)) {
         return;

@@ -33,7 +33,7 @@ import java.util.concurrent.TimeUnit;
 /// could open the file themselves. The response streams the progress, and the transfer stops if the
 /// caller disconnects. See decision 7.
 final class LocalFileTransfer {
-  private static final long TELL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+  private static final long PROGRESS_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
   private static final TimedFileOpener OPENING = new TimedFileOpener(Duration.ofSeconds(2));
 
@@ -48,7 +48,8 @@ final class LocalFileTransfer {
   /// Returns the transfer for an upload that passes a file by path, or empty for an ordinary
   /// upload. Passing a file fails with ACCESS_DENIED unless the request came over the Unix socket.
   static Optional<LocalFileTransfer> ofUpload(Exchange exchange) {
-    return field(exchange).map(field -> new LocalFileTransfer(exchange, SharedFile.parse(field)));
+    return sharedFileHeader(exchange)
+        .map(field -> new LocalFileTransfer(exchange, SharedFile.parse(field)));
   }
 
   /// Returns the transfer for a download into a file that the caller passes by path, or empty for
@@ -56,11 +57,11 @@ final class LocalFileTransfer {
   ///
   /// @param headers the response headers
   static Optional<LocalFileTransfer> ofDownload(Exchange exchange, Map<String, String> headers) {
-    Optional<String> later = field(exchange);
-    if (later.isEmpty()) {
+    Optional<String> headerValue = sharedFileHeader(exchange);
+    if (headerValue.isEmpty()) {
       return Optional.empty();
     }
-    if (!later.get().equals(ApiNames.NAMED_LATER)) {
+    if (!headerValue.get().equals(ApiNames.NAMED_LATER)) {
       throw MillraceException.invalid(
           "header " + ApiNames.SHARED_FILE + ": not '" + ApiNames.NAMED_LATER + "': send that");
     }
@@ -72,7 +73,7 @@ final class LocalFileTransfer {
             new LocalFileTransfer(exchange, SharedFile.parse(new String(named, US_ASCII))));
   }
 
-  private static Optional<String> field(Exchange exchange) {
+  private static Optional<String> sharedFileHeader(Exchange exchange) {
     Optional<String> field = exchange.header(ApiNames.SHARED_FILE);
     if (field.isPresent() && !exchange.local()) {
       throw new MillraceException(
@@ -97,14 +98,14 @@ final class LocalFileTransfer {
           OptionalLong.empty(),
           out -> {
             ProgressWriter progress = new ProgressWriter(out);
-            progress.tell(new TransferLine.Moved(0));
+            progress.send(new TransferLine.Moved(0));
             TransferLine end;
             try {
               end = move.run(channel, progress);
             } catch (MillraceException e) {
               end = new TransferLine.Failed(e);
             }
-            progress.tell(end);
+            progress.send(end);
           });
     } catch (IOException e) {
       throw new UncheckedIOException("closing a shared file", e);
@@ -144,7 +145,7 @@ final class LocalFileTransfer {
     move(
         opened,
         (channel, progress) -> {
-          boolean holes = object.info().file().sparse() && newFile(channel);
+          boolean holes = object.info().file().sparse() && isEmptyRegularFile(channel);
           Sink sink = new Sink(channel, progress, holes);
           try {
             object.writeTo(sink);
@@ -161,7 +162,7 @@ final class LocalFileTransfer {
   }
 
   // Only an empty file can get holes, because existing data would show through them.
-  private boolean newFile(FileChannel channel) throws IOException {
+  private boolean isEmptyRegularFile(FileChannel channel) throws IOException {
     return channel.size() == 0
         && java.nio.file.Files.isRegularFile(file.path(), LinkOption.NOFOLLOW_LINKS);
   }
@@ -169,22 +170,22 @@ final class LocalFileTransfer {
   /// Writes progress lines, flushing each one immediately.
   private static final class ProgressWriter {
     private final OutputStream out;
-    private long toldNanos = Clock.system().nanoTime();
+    private long lastProgressNanos = Clock.system().nanoTime();
 
     ProgressWriter(OutputStream out) {
       this.out = out;
     }
 
-    void tell(TransferLine told) throws IOException {
+    void send(TransferLine told) throws IOException {
       out.write(told.line());
       out.flush();
     }
 
     void moved(long bytes) throws IOException {
       long now = Clock.system().nanoTime();
-      if (now - toldNanos >= TELL_NANOS) {
-        toldNanos = now;
-        tell(new TransferLine.Moved(bytes));
+      if (now - lastProgressNanos >= PROGRESS_INTERVAL_NANOS) {
+        lastProgressNanos = now;
+        send(new TransferLine.Moved(bytes));
       }
     }
   }
@@ -230,7 +231,7 @@ final class LocalFileTransfer {
         progress.moved(readBytes);
         return count;
       }
-      progress.tell(new TransferLine.Read(readBytes));
+      progress.send(new TransferLine.Read(readBytes));
       if (exchange.body().read() >= 0) {
         throw new IOException("a request that names a shared file must have an empty body");
       }

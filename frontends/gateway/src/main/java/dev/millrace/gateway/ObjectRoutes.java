@@ -41,8 +41,9 @@ final class ObjectRoutes {
   private static final int LENGTH_REQUIRED = 411;
   private static final Pattern POSITIVE = Pattern.compile("[1-9][0-9]{0,17}");
 
-  private static final String KEY = "The key of the object";
-  private static final String VERSION = "The id of a version; the default is the current one";
+  private static final String KEY_DESCRIPTION = "The key of the object";
+  private static final String VERSION_DESCRIPTION =
+      "The id of a version; the default is the current one";
 
   private static final List<String> VERSION_HEADERS =
       List.of(
@@ -60,7 +61,7 @@ final class ObjectRoutes {
   private static final RouteSchema PUT =
       PutHeaders.describe(
               RouteSchema.of("put-object", "PUT /objects/{bucket}", "Stores a new version"))
-          .requiredQuery("key", KEY)
+          .requiredQuery("key", KEY_DESCRIPTION)
           .query("plan", boolean.class, "Requests a write plan. Send no body with this")
           .header(
               ApiNames.SHARED_FILE, String.class, "Passes a local file by path (Unix socket only)")
@@ -75,8 +76,8 @@ final class ObjectRoutes {
 
   private static final RouteSchema GET =
       RouteSchema.of("get-object", "GET /objects/{bucket}", "Downloads a version")
-          .requiredQuery("key", KEY)
-          .query("version", String.class, VERSION)
+          .requiredQuery("key", KEY_DESCRIPTION)
+          .query("version", String.class, VERSION_DESCRIPTION)
           .query("plan", boolean.class, "Requests a read plan instead of the content")
           .header("Range", String.class, "One range of bytes")
           .header("If-Range", String.class, "Applies the range only if the ETag matches")
@@ -112,19 +113,19 @@ final class ObjectRoutes {
           PUT.handledBy(ObjectRoutes::put),
           GET.handledBy(ObjectRoutes::get),
           RouteSchema.of("delete-object", "DELETE /objects/{bucket}", "Deletes a key or a version")
-              .requiredQuery("key", KEY)
+              .requiredQuery("key", KEY_DESCRIPTION)
               .query("version", String.class, "Permanently deletes this version")
               .query("current", String.class, "Deletes only if this version is the current one")
               .responds(FileSchemas.DeleteMarker.class)
               .responds(ResponseSchema.of(204, "The version was permanently deleted"))
               .handledBy(ObjectRoutes::delete),
           RouteSchema.of("stat-object", "GET /stat/{bucket}", "Shows a version")
-              .requiredQuery("key", KEY)
-              .query("version", String.class, VERSION)
+              .requiredQuery("key", KEY_DESCRIPTION)
+              .query("version", String.class, VERSION_DESCRIPTION)
               .responds(FileSchemas.Version.class)
               .handledBy(ObjectRoutes::stat),
           RouteSchema.of("list-versions", "GET /versions/{bucket}", "Lists the versions of a key")
-              .requiredQuery("key", KEY)
+              .requiredQuery("key", KEY_DESCRIPTION)
               .query("limit", int.class, "The maximum number of versions per page")
               .query("after", String.class, "The last version on the previous page")
               .responds(FileSchemas.Versions.class)
@@ -142,7 +143,7 @@ final class ObjectRoutes {
               .responds(FileSchemas.Version.class)
               .handledBy(ObjectRoutes::copy),
           RouteSchema.of("restore-version", "POST /restore/{bucket}", "Restores an earlier version")
-              .requiredQuery("key", KEY)
+              .requiredQuery("key", KEY_DESCRIPTION)
               .requiredQuery("version", "The version to restore")
               .requiredQuery("current", "The newest version or delete marker of the key")
               .responds(FileSchemas.Version.class)
@@ -220,16 +221,16 @@ final class ObjectRoutes {
   /// Opens an object for a caller that prefers a read plan for content of at least a given size.
   /// Returns empty if the caller has no such preference or this node doesn't support plans.
   private Optional<Plans.Opened> planOrBytes(Exchange exchange, ObjectRef ref, ByteRange range) {
-    Optional<String> leastBytes = exchange.header(ApiNames.PLAN_FROM_BYTES);
-    if (leastBytes.isEmpty()) {
+    Optional<String> minPlanBytes = exchange.header(ApiNames.PLAN_FROM_BYTES);
+    if (minPlanBytes.isEmpty()) {
       return Optional.empty();
     }
-    if (!POSITIVE.matcher(leastBytes.get()).matches()) {
+    if (!POSITIVE.matcher(minPlanBytes.get()).matches()) {
       throw MillraceException.invalid(
           ApiNames.PLAN_FROM_BYTES + ": not a positive number of up to 18 digits: send one");
     }
     return Failures.emptyOn(ErrorCode.UNSUPPORTED, plans)
-        .map(planner -> planner.open(ref, range, Long.parseLong(leastBytes.get())));
+        .map(planner -> planner.open(ref, range, Long.parseLong(minPlanBytes.get())));
   }
 
   private void delete(Exchange exchange, Map<String, String> path) {

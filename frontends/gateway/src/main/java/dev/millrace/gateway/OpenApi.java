@@ -23,8 +23,8 @@ import java.util.regex.Pattern;
 final class OpenApi {
   private static final Pattern VARIABLE = Pattern.compile("\\{(\\w+)}");
 
-  private final JsonSchemas ofOperations = JsonSchemas.forOperations();
-  private final JsonSchemas ofCodecs = JsonSchemas.forCodecs();
+  private final JsonSchemas operationSchemas = JsonSchemas.forOperations();
+  private final JsonSchemas customRouteSchemas = JsonSchemas.forCodecs();
 
   private OpenApi() {}
 
@@ -44,7 +44,7 @@ final class OpenApi {
         .put("scheme", "bearer");
     addJson(
         components.putObject("responses").putObject("failure").put("description", "A failure"),
-        ofCodecs.of(AdminSchemas.Failure.class));
+        customRouteSchemas.of(AdminSchemas.Failure.class));
     ObjectNode paths = root.putObject("paths");
     for (ApiRoute route : routes) {
       paths
@@ -73,18 +73,19 @@ final class OpenApi {
   private ObjectNode describe(Route route, Operation<?, ?> operation) {
     ObjectNode item =
         object().put("operationId", operation.name()).put("summary", operation.summary());
-    ObjectNode request = ofOperations.of(operation.request());
+    ObjectNode request = operationSchemas.of(operation.request());
     ArrayNode parameters = item.putArray("parameters");
-    variables(route.template()).forEach(name -> parameters.add(take(name, "path", request)));
+    variables(route.template())
+        .forEach(name -> parameters.add(extractParameter(name, "path", request)));
     route.parameters().stream()
         .sorted()
-        .forEach(name -> parameters.add(take(name, "query", request)));
+        .forEach(name -> parameters.add(extractParameter(name, "query", request)));
     if (operation.hasBody()) {
       addJson(item.putObject("requestBody"), request);
     }
     addJson(
         item.putObject("responses").putObject("200").put("description", "Done"),
-        ofOperations.of(operation.answer()));
+        operationSchemas.of(operation.answer()));
     return item;
   }
 
@@ -96,7 +97,10 @@ final class OpenApi {
     for (RouteSchema.Parameter it : route.parameters()) {
       parameters.add(
           parameter(
-                  it.name(), lowerCase(it.location().name()), it.required(), ofCodecs.of(it.type()))
+                  it.name(),
+                  lowerCase(it.location().name()),
+                  it.required(),
+                  customRouteSchemas.of(it.type()))
               .put("description", it.meaning()));
     }
     if (!route.requests().isEmpty()) {
@@ -138,7 +142,7 @@ final class OpenApi {
     if (body.json().isEmpty()) {
       return body.mediaType().startsWith("text/") ? string() : string().put("format", "binary");
     }
-    ObjectNode schema = ofCodecs.of(body.json().get());
+    ObjectNode schema = customRouteSchemas.of(body.json().get());
     if (!body.mediaType().equals(ApiNames.LINES)) {
       return schema;
     }
@@ -153,20 +157,20 @@ final class OpenApi {
   }
 
   /// Takes a field out of the schema of a request, and describes it as a parameter.
-  private static ObjectNode take(String name, String place, ObjectNode request) {
+  private static ObjectNode extractParameter(String name, String location, ObjectNode request) {
     JsonNode schema = request.withObjectProperty("properties").remove(name);
     ArrayNode required = request.withArrayProperty("required");
     boolean needed = required.valueStream().anyMatch(it -> it.asText().equals(name));
     required.removeIf(it -> it.asText().equals(name));
     return parameter(
-        name, place, needed || place.equals("path"), schema == null ? string() : schema);
+        name, location, needed || location.equals("path"), schema == null ? string() : schema);
   }
 
   private static ObjectNode parameter(
-      String name, String place, boolean required, JsonNode schema) {
+      String name, String location, boolean required, JsonNode schema) {
     return object()
         .put("name", name)
-        .put("in", place)
+        .put("in", location)
         .put("required", required)
         .set("schema", schema);
   }

@@ -24,41 +24,42 @@ import org.jspecify.annotations.Nullable;
 /// with NOT_LEADER. The port that serves this API has already authenticated the caller.
 /// Thread-safe.
 public final class PeerApi implements HttpHandler {
-  private final Admin own;
+  private final Admin localAdmin;
   private final HttpHandler ownRoutes;
-  private volatile @Nullable HttpHandler leading;
-  private volatile Supplier<Optional<HttpHandler>> balancing = Optional::empty;
+  private volatile @Nullable HttpHandler leaderRoutes;
+  private volatile Supplier<Optional<HttpHandler>> balancerRoutes = Optional::empty;
 
-  /// @param own administers only this node
-  public PeerApi(Admin own) {
-    this.own = own;
-    this.ownRoutes = router(CustomRoute.boundTo(new AdminRoutes(own), AdminRoutes.ROUTES));
+  /// @param localAdmin administers only this node
+  public PeerApi(Admin localAdmin) {
+    this.localAdmin = localAdmin;
+    this.ownRoutes = router(CustomRoute.boundTo(new AdminRoutes(localAdmin), AdminRoutes.ROUTES));
   }
 
   /// Starts serving the leader's routes, until [#follow] is called.
   public void lead(ClusterAdmin cluster) {
     List<Route> routes =
         new ArrayList<>(CustomRoute.boundTo(new ClusterRoutes(cluster), ClusterRoutes.ROUTES));
-    routes.addAll(CustomRoute.boundTo(new AdminRoutes(own), AdminRoutes.ROUTES));
-    leading = router(routes);
+    routes.addAll(CustomRoute.boundTo(new AdminRoutes(localAdmin), AdminRoutes.ROUTES));
+    leaderRoutes = router(routes);
   }
 
   /// Stops serving the leader's routes.
   public void follow() {
-    leading = null;
+    leaderRoutes = null;
   }
 
   /// Starts serving the primary balancer's routes, until [#resign] is called.
   ///
-  /// @param valid checked for each request, to tell whether the balancer's lease is still valid
-  public void balance(PrimaryJobs jobs, BooleanSupplier valid) {
+  /// @param leaseIsValid checked for each request, to tell whether the balancer's lease is still
+  ///   valid
+  public void balance(PrimaryJobs jobs, BooleanSupplier leaseIsValid) {
     HttpHandler routes = router(JobRoutes.ofPrimary(jobs));
-    balancing = () -> valid.getAsBoolean() ? Optional.of(routes) : Optional.empty();
+    balancerRoutes = () -> leaseIsValid.getAsBoolean() ? Optional.of(routes) : Optional.empty();
   }
 
   /// Stops serving the primary balancer's routes.
   public void resign() {
-    balancing = Optional::empty;
+    balancerRoutes = Optional::empty;
   }
 
   private static HttpHandler router(List<Route> routes) {
@@ -67,16 +68,17 @@ public final class PeerApi implements HttpHandler {
 
   @Override
   public void handle(Exchange exchange) {
-    boolean ofJobs = JobRoutes.covers(exchange.path());
-    HttpHandler admin = AdminRoutes.OF_ONE_NODE.contains(exchange.path()) ? ownRoutes : leading;
-    HttpHandler handler = ofJobs ? balancing.get().orElse(null) : admin;
+    boolean isJobRequest = JobRoutes.isJobPath(exchange.path());
+    HttpHandler admin =
+        AdminRoutes.NODE_LOCAL_PATHS.contains(exchange.path()) ? ownRoutes : leaderRoutes;
+    HttpHandler handler = isJobRequest ? balancerRoutes.get().orElse(null) : admin;
     try {
       if (handler == null) {
         // A caller that is still sending its body would see a broken connection, not the refusal.
         skipBody(exchange);
         throw new MillraceException(
             ErrorCode.NOT_LEADER,
-            ofJobs
+            isJobRequest
                 ? "node: it does not run the jobs now: see 'millrace balancers'"
                 : "node: it is not the leading master: send the request to the leader");
       }

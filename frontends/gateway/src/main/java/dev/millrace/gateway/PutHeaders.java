@@ -56,7 +56,7 @@ final class PutHeaders {
         expectedBytes(exchange),
         exchange.header("Content-MD5").map(PutHeaders::md5),
         _ -> {},
-        file(exchange),
+        fileAttributes(exchange),
         exchange.header(ApiNames.VERSION).map(VersionId::parse),
         requireFull(exchange),
         exchange.header(ApiNames.S3_ATTRIBUTES).map(PutHeaders::s3).orElse(S3Attributes.NONE));
@@ -104,7 +104,7 @@ final class PutHeaders {
     }
   }
 
-  private static FileAttributes file(Exchange exchange) {
+  private static FileAttributes fileAttributes(Exchange exchange) {
     return exchange
         .header(ApiNames.FILE_ATTRIBUTES)
         .map(value -> FileJson.read(JsonObject.parse(unBase64(ApiNames.FILE_ATTRIBUTES, value))))
@@ -113,19 +113,19 @@ final class PutHeaders {
 
   private static Precondition precondition(Exchange exchange) {
     refuseConditions(exchange, "If-Unmodified-Since", "If-Modified-Since");
-    Optional<String> absent = exchange.header("If-None-Match");
-    Optional<String> matches = exchange.header("If-Match");
-    if (absent.isPresent() && matches.isPresent()) {
+    Optional<String> ifNoneMatch = exchange.header("If-None-Match");
+    Optional<String> ifMatch = exchange.header("If-Match");
+    if (ifNoneMatch.isPresent() && ifMatch.isPresent()) {
       throw invalid(
-          "If-Match", matches.get(), "can't be combined with If-None-Match: send one of them");
+          "If-Match", ifMatch.get(), "can't be combined with If-None-Match: send one of them");
     }
-    if (absent.isPresent()) {
-      if (!absent.get().equals("*")) {
-        throw invalid("If-None-Match", absent.get(), "only * is allowed: send that");
+    if (ifNoneMatch.isPresent()) {
+      if (!ifNoneMatch.get().equals("*")) {
+        throw invalid("If-None-Match", ifNoneMatch.get(), "only * is allowed: send that");
       }
       return new Precondition.Absent();
     }
-    return matches
+    return ifMatch
         .<Precondition>map(value -> new Precondition.Matches(etag(value)))
         .orElse(new Precondition.None());
   }

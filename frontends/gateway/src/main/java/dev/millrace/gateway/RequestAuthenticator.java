@@ -15,11 +15,11 @@ import java.util.function.Supplier;
 final class RequestAuthenticator {
   private static final String BEARER = "bearer ";
 
-  private final Supplier<BearerToken> homeToken;
+  private final Supplier<BearerToken> administratorToken;
   private final Access access;
 
-  RequestAuthenticator(Supplier<BearerToken> homeToken, Access access) {
-    this.homeToken = homeToken;
+  RequestAuthenticator(Supplier<BearerToken> administratorToken, Access access) {
+    this.administratorToken = administratorToken;
     this.access = access;
   }
 
@@ -29,7 +29,7 @@ final class RequestAuthenticator {
   /// @throws MillraceException UNAUTHENTICATED
   Caller of(Exchange exchange) {
     Optional<String> header = exchange.header("Authorization");
-    if (header.filter(homeToken.get()::shownBy).isPresent()) {
+    if (header.filter(administratorToken.get()::shownBy).isPresent()) {
       return Caller.HOME.from(exchange.clientAddress());
     }
     Optional<String> token =

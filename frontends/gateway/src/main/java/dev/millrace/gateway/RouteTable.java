@@ -44,14 +44,16 @@ final class RouteTable {
 
   /// Adds routes with hand-written handlers, as opposed to those derived from an `Operation`.
   ///
-  /// @param group creates the object that handles one request, given the caller's view of the store
-  <G> void add(Permission permission, List<CustomRoute<G>> declared, Function<Millrace, G> group) {
+  /// @param handlerFactory creates the object that handles one request, given the caller's view of
+  ///   the store
+  <G> void add(
+      Permission permission, List<CustomRoute<G>> declared, Function<Millrace, G> handlerFactory) {
     for (CustomRoute<G> custom : declared) {
       String template = custom.schema().template();
       Route route =
-          custom.served(
+          custom.toRoute(
               permission == Permission.ANYONE,
-              exchange -> group.apply(as(exchange, permission, template)));
+              exchange -> handlerFactory.apply(authorize(exchange, permission, template)));
       routes.add(new ApiRoute.Custom(route, permission, custom.schema()));
     }
   }
@@ -66,7 +68,7 @@ final class RouteTable {
             .collect(Collectors.toSet());
     Route.Action action =
         (exchange, path) -> {
-          Millrace millrace = as(exchange, operation.permission(), operation.name());
+          Millrace millrace = authorize(exchange, operation.permission(), operation.name());
           if (operation.confidential() && !exchange.confidential()) {
             throw new MillraceException(
                 ErrorCode.ACCESS_DENIED,
@@ -85,10 +87,11 @@ final class RouteTable {
                   Map.of("Content-Type", ApiNames.JSON, "Cache-Control", "no-store"),
                   RecordJson.bytes(response)));
         };
-    boolean open = operation.permission() == Permission.ANYONE;
+    boolean allowsAnonymous = operation.permission() == Permission.ANYONE;
     routes.add(
         new ApiRoute.OfOperation(
-            new Route(operation.method(), template, open, parameters, action), operation));
+            new Route(operation.method(), template, allowsAnonymous, parameters, action),
+            operation));
   }
 
   /// Adds the route that serves the OpenAPI description of all routes. It is added last.
@@ -108,7 +111,7 @@ final class RouteTable {
     return description;
   }
 
-  private Millrace as(Exchange exchange, Permission permission, String what) {
+  private Millrace authorize(Exchange exchange, Permission permission, String what) {
     Caller caller =
         permission == Permission.ANYONE
             ? Caller.anonymous(exchange.clientAddress())

@@ -13,13 +13,13 @@ import java.util.zip.CRC32C;
 /// checksum, because part of the result may have been recomputed in the meantime.
 final class SkippingOutput extends BlockOutput {
   private final OutputStream sink;
-  private final Optional<Long> expected;
+  private final Optional<Long> expectedCrc;
   private final CRC32C crc = new CRC32C();
   private long skip;
 
-  /// @param expected the CRC32C of the bytes that the reader has already received
-  SkippingOutput(OutputStream sink, long skip, Optional<Long> expected) {
-    this.expected = expected;
+  /// @param expectedCrc the CRC32C of the bytes that the reader has already received
+  SkippingOutput(OutputStream sink, long skip, Optional<Long> expectedCrc) {
+    this.expectedCrc = expectedCrc;
     this.sink = sink;
     this.skip = skip;
   }
@@ -39,7 +39,7 @@ final class SkippingOutput extends BlockOutput {
   ///
   /// @throws MillraceException DIGEST_MISMATCH
   void verify() {
-    if (expected.isPresent() && (skip > 0 || expected.get() != crc.getValue())) {
+    if (expectedCrc.isPresent() && (skip > 0 || expectedCrc.get() != crc.getValue())) {
       throw new MillraceException(
           ErrorCode.DIGEST_MISMATCH,
           "result: a lost piece was recomputed and produced different output: read the result again from the start");

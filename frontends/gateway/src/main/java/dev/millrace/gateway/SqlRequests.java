@@ -53,26 +53,26 @@ final class SqlRequests {
     String type = exchange.header("Content-Type").orElse("").toLowerCase(Locale.ROOT);
     if (!type.startsWith(ApiNames.JSON)) {
       var query = new Query(text(body), format, new Answers(List.of()), List.of(), List.of());
-      return job(query, Query.USUAL_LIMITS, false);
+      return job(query, Query.DEFAULT_LIMITS, false);
     }
     requireFewTokens(body);
-    SqlRequest asked = RecordJson.request(body, Map.of(), SqlRequest.class);
-    TaskLimits usual = Query.USUAL_LIMITS;
+    SqlRequest request = RecordJson.request(body, Map.of(), SqlRequest.class);
+    TaskLimits defaults = Query.DEFAULT_LIMITS;
     return job(
         new Query(
-            asked.query(),
+            request.query(),
             format,
-            new Answers(asked.answers().orElse(List.of())),
+            new Answers(request.answers().orElse(List.of())),
             List.of(),
-            asked.parameters().map(SqlRequests::parameters).orElse(List.of())),
+            request.parameters().map(SqlRequests::parameters).orElse(List.of())),
         new TaskLimits(
-            asked.memoryBytes().orElse(usual.memoryBytes()),
-            usual.processes(),
-            usual.milliCores(),
-            asked.scratchBytes().orElse(usual.scratchBytes()),
-            asked.outputBytes().orElse(usual.outputBytes()),
-            asked.timeMillis().orElse(usual.timeMillis())),
-        asked.fresh().orElse(false));
+            request.memoryBytes().orElse(defaults.memoryBytes()),
+            defaults.processes(),
+            defaults.milliCores(),
+            request.scratchBytes().orElse(defaults.scratchBytes()),
+            request.outputBytes().orElse(defaults.outputBytes()),
+            request.timeMillis().orElse(defaults.timeMillis())),
+        request.fresh().orElse(false));
   }
 
   private static JobRequest job(Query query, TaskLimits limits, boolean fresh) {

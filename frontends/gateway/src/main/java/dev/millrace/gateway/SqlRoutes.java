@@ -93,8 +93,8 @@ final class SqlRoutes {
 
   private void run(Exchange exchange, Map<String, String> path) {
     Optional<Long> waitMillis = waitMillis(exchange);
-    ResultFormat format = accepted(exchange.headers().getOrDefault("accept", "*/*"));
-    answer(exchange, jobs.submit(SqlRequests.read(exchange, format)), waitMillis, format);
+    ResultFormat format = preferredFormat(exchange.headers().getOrDefault("accept", "*/*"));
+    respondWithRows(exchange, jobs.submit(SqlRequests.read(exchange, format)), waitMillis, format);
   }
 
   private void resume(Exchange exchange, Map<String, String> path) {
@@ -104,7 +104,7 @@ final class SqlRoutes {
             .orElseThrow(() ->
                 MillraceException.invalid(
                     "job " + progress.job().id() + ": not a query: ask for its output instead"));
-    answer(exchange, progress, waitMillis(exchange), query.format());
+    respondWithRows(exchange, progress, waitMillis(exchange), query.format());
   }
 
   private static Optional<Long> waitMillis(Exchange exchange) {
@@ -113,7 +113,7 @@ final class SqlRoutes {
 
   /// Returns the format that the client prefers, according to its `Accept` header (RFC 9110,
   /// 12.5.1).
-  private static ResultFormat accepted(String accept) {
+  private static ResultFormat preferredFormat(String accept) {
     return Stream.of(accept.toLowerCase(Locale.ROOT).split(",", -1))
         .filter(range -> weight(range) > 0)
         .sorted(
@@ -134,7 +134,7 @@ final class SqlRoutes {
     return weight.find() ? Double.parseDouble(weight.group(1)) : 1;
   }
 
-  private void answer(
+  private void respondWithRows(
       Exchange exchange, JobProgress begun, Optional<Long> waitMillis, ResultFormat format) {
     JobProgress last = await(begun, waitMillis);
     JobId id = last.job().id();

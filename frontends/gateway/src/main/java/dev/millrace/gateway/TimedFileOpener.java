@@ -36,13 +36,13 @@ final class TimedFileOpener {
   }
 
   /// @throws MillraceException INVALID_ARGUMENT if the file cannot be opened in time
-  FileChannel open(SharedFile file, Function<SharedFile, FileChannel> how) {
+  FileChannel open(SharedFile file, Function<SharedFile, FileChannel> opener) {
     CompletableFuture<FileChannel> opened = new CompletableFuture<>();
     try {
       if (!permits.tryAcquire(timeout.toNanos(), TimeUnit.NANOSECONDS)) {
         throw file.notOpened("the node opens " + MAX_OPENING + " others");
       }
-      Thread.ofPlatform().daemon().name("shared-open").start(() -> run(file, how, opened));
+      Thread.ofPlatform().daemon().name("shared-open").start(() -> run(file, opener, opened));
       return opened.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
     } catch (TimeoutException e) {
       if (!opened.cancel(false) && opened.state() == CompletableFuture.State.SUCCESS) {
@@ -61,10 +61,10 @@ final class TimedFileOpener {
 
   private void run(
       SharedFile file,
-      Function<SharedFile, FileChannel> how,
+      Function<SharedFile, FileChannel> opener,
       CompletableFuture<FileChannel> opened) {
     try {
-      FileChannel channel = how.apply(file);
+      FileChannel channel = opener.apply(file);
       if (!opened.complete(channel)) {
         channel.close(); // The caller has stopped waiting.
       }

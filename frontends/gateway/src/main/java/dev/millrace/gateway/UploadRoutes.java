@@ -28,7 +28,7 @@ final class UploadRoutes {
   private static final int PRECONDITION_FAILED = 412;
   private static final int UNSUPPORTED_MEDIA_TYPE = 415;
 
-  private static final Map<String, String> OFFER =
+  private static final Map<String, String> CAPABILITY_HEADERS =
       Map.of(
           "Tus-Version",
           VERSION,
@@ -52,8 +52,9 @@ final class UploadRoutes {
           RouteSchema.of("upload-options", "OPTIONS /uploads", "Lists the supported tus features")
               .responds(
                   ResponseSchema.of(NO_CONTENT, "Done")
-                      .withHeaders(OFFER.keySet().stream().sorted().toList()))
-              .handledBy((_, exchange, _) -> respond(exchange, empty(NO_CONTENT, OFFER))),
+                      .withHeaders(CAPABILITY_HEADERS.keySet().stream().sorted().toList()))
+              .handledBy(
+                  (_, exchange, _) -> respond(exchange, empty(NO_CONTENT, CAPABILITY_HEADERS))),
           tus("create-upload", "POST /uploads", "Starts a resumable upload")
               .requiredHeader("Upload-Length", long.class, "The size of the file")
               .requiredHeader(
@@ -114,7 +115,7 @@ final class UploadRoutes {
         response =
             exchange.header("Tus-Resumable").equals(Optional.of(VERSION))
                 ? action.run(routes, exchange, path.getOrDefault("id", ""))
-                : otherVersion();
+                : wrongVersionResponse();
       } catch (MillraceException e) {
         response = failure(e);
       }
@@ -131,8 +132,8 @@ final class UploadRoutes {
             number(exchange, "Upload-Length"),
             exchange.header(CUTOFF).map(_ -> number(exchange, CUTOFF)));
     long bodyBytes = exchange.bodyBytes().orElse(0);
-    if (bodyBytes > 0 && !hasBytes(exchange)) {
-      return otherType();
+    if (bodyBytes > 0 && !hasUploadContentType(exchange)) {
+      return wrongContentTypeResponse();
     }
     if (bodyBytes > request.lengthBytes()) {
       throw new MillraceException(
@@ -142,7 +143,7 @@ final class UploadRoutes {
     Upload upload = uploads.get().create(request);
     Map<String, String> location = Map.of("Location", UPLOADS + "/" + upload.id());
     try {
-      if (hasBytes(exchange)) {
+      if (hasUploadContentType(exchange)) {
         upload = store(exchange, upload.id(), 0);
       }
       return with(empty(CREATED, progress(upload)), location);
@@ -162,9 +163,9 @@ final class UploadRoutes {
 
   private Response append(Exchange exchange, String id) {
     refuseExtensions(exchange);
-    return hasBytes(exchange)
+    return hasUploadContentType(exchange)
         ? empty(NO_CONTENT, progress(store(exchange, id, number(exchange, "Upload-Offset"))))
-        : otherType();
+        : wrongContentTypeResponse();
   }
 
   private Upload store(Exchange exchange, String id, long offsetBytes) {
@@ -196,7 +197,7 @@ final class UploadRoutes {
             "Upload-Offset", offset, "Upload-Expires", HttpDate.format(upload.expiresMillis()));
   }
 
-  private static boolean hasBytes(Exchange exchange) {
+  private static boolean hasUploadContentType(Exchange exchange) {
     return exchange.header("Content-Type").filter(BYTES_TYPE::equalsIgnoreCase).isPresent();
   }
 
@@ -229,12 +230,14 @@ final class UploadRoutes {
             + remedy);
   }
 
-  private static Response otherVersion() {
+  private static Response wrongVersionResponse() {
     String message = "header Tus-Resumable: missing, or another version: send " + VERSION;
-    return with(Json.error(PRECONDITION_FAILED, ErrorCode.PRECONDITION_FAILED, message), OFFER);
+    return with(
+        Json.error(PRECONDITION_FAILED, ErrorCode.PRECONDITION_FAILED, message),
+        CAPABILITY_HEADERS);
   }
 
-  private static Response otherType() {
+  private static Response wrongContentTypeResponse() {
     String message = "header Content-Type: not that of an upload: send " + BYTES_TYPE;
     return Json.error(UNSUPPORTED_MEDIA_TYPE, ErrorCode.INVALID_ARGUMENT, message);
   }

@@ -15,7 +15,7 @@ final class AvailabilityTest {
 
   private static Availability of(long lostVersions, DiskInfo... disks) {
     var idle = new Redundancy.Repairing(0, 0, 0, Duration.ZERO);
-    return Availability.ofMachine(
+    return Availability.ofStandaloneNode(
         List.of(disks), new Redundancy(9, lostVersions, 0, 0, false, 1, idle));
   }
 

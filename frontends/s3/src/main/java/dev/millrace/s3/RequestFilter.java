@@ -40,7 +40,7 @@ final class RequestFilter {
 
   /// Headers that a write must not ignore: conditions, checksums with unknown algorithms, appends,
   /// renames, and the dates and ETags that MinIO's replication sets.
-  private static final Pattern ESSENTIAL_TO_CHANGES =
+  private static final Pattern ESSENTIAL_TO_WRITES =
       Pattern.compile(
           "x-amz-(if-.*|source-expected-bucket-owner|checksum-(?!(mode|type|algorithm)$).*"
               + "|write-offset-bytes|rename-source.*)|x-minio-source-(?!proxy-request).*");
@@ -78,7 +78,7 @@ final class RequestFilter {
             parameters(sent),
             headers(sent, operation));
     if (!request.reads()) {
-      checkParametersOfChange(request, operation);
+      checkWriteParameters(request, operation);
     }
     return request;
   }
@@ -100,8 +100,8 @@ final class RequestFilter {
           }
           if (value.isEmpty() && !KEPT_WHEN_EMPTY.matcher(name).matches()) {
             kept.remove(name);
-          } else if (!COMMON_HEADERS.contains(name) && !operation.obeys(name)) {
-            if ((!request.reads() && ESSENTIAL_TO_CHANGES.matcher(name).matches())
+          } else if (!COMMON_HEADERS.contains(name) && !operation.supportsHeader(name)) {
+            if ((!request.reads() && ESSENTIAL_TO_WRITES.matcher(name).matches())
                 || (operation.describesNewVersion()
                     && ESSENTIAL_TO_NEW_VERSIONS.matcher(name).matches())) {
               throw S3Exception.notImplemented(
@@ -126,8 +126,8 @@ final class RequestFilter {
     }
   }
 
-  private static void checkParametersOfChange(S3Request request, S3Operation operation) {
-    if (request.parameter("versionId").isPresent() && operation.does(S3Action.PUT_OBJECT)) {
+  private static void checkWriteParameters(S3Request request, S3Operation operation) {
+    if (request.parameter("versionId").isPresent() && operation.hasAction(S3Action.PUT_OBJECT)) {
       throw S3Error.INVALID_ARGUMENT.exception(operation.name() + " takes no versionId");
     }
     if (!operation.subresource().isEmpty()) {

@@ -117,13 +117,13 @@ final class S3Handler implements HttpHandler {
       throw new MillraceException(
           ErrorCode.IO_ERROR, "response: it was interrupted: try again", failure);
     }
-    Predicate<String> shown = name -> !name.isEmpty() && Text.printable(name).equals(name);
+    Predicate<String> isPrintable = name -> !name.isEmpty() && Text.printable(name).equals(name);
     XmlWriter document =
         failure
             .document()
-            .add("Key", request.map(S3Request::key).filter(shown))
-            .add("BucketName", request.map(S3Request::bucket).filter(shown))
-            .add("Resource", request.map(S3Request::rawPath).filter(shown))
+            .add("Key", request.map(S3Request::key).filter(isPrintable))
+            .add("BucketName", request.map(S3Request::bucket).filter(isPrintable))
+            .add("Resource", request.map(S3Request::rawPath).filter(isPrintable))
             .add("RequestId", headers.getOrDefault(REQUEST_ID, ""));
     headers.put("Content-Type", XmlWriter.MEDIA_TYPE);
     exchange.respond(new Response(failure.error().status(), headers, document.bytes()));
@@ -176,16 +176,17 @@ final class S3Handler implements HttpHandler {
       FeedOrigin.NONE.as(FeedEntry.Type.POSTED).run(() -> run(operation, call));
     } else {
       Signer signer = signatures.verify(sent, exchange.clientAddress());
-      S3Request whole = QueryHeaders.merge(sent);
-      signer.requireSessionToken(whole.header(Signatures.SESSION_TOKEN));
-      S3Operation operation = router.require(whole);
+      S3Request withQueryHeaders = QueryHeaders.merge(sent);
+      signer.requireSessionToken(withQueryHeaders.header(Signatures.SESSION_TOKEN));
+      S3Operation operation = router.require(withQueryHeaders);
       S3Request request =
           signer.requireSigned(
-              RequestFilter.apply(whole, operation),
+              RequestFilter.apply(withQueryHeaders, operation),
               name ->
                   Acls.isHeader(name)
                       && !operation.subresource().equals("acl")
-                      && access.ignoresAcls(signer.caller(), new BucketName(whole.bucket())));
+                      && access.ignoresAcls(
+                          signer.caller(), new BucketName(withQueryHeaders.bucket())));
       OptionalLong length = exchange.announcesBody() ? exchange.bodyBytes() : OptionalLong.of(0);
       var body = new Payload(request, signer, exchange::body, length, operation.checksumIsOfBody());
       run(operation, new S3Call(exchange, request, signer, body, access, responseHeaders, clock));
@@ -194,7 +195,7 @@ final class S3Handler implements HttpHandler {
 
   private void run(S3Operation operation, S3Call call) {
     Payload body = call.body();
-    operation.action().ifPresent(call::begin);
+    operation.action().ifPresent(call::permitMainAction);
     Optional<String> owner = call.header("x-amz-expected-bucket-owner");
     if (owner.isPresent()
         && !owner.get().equals(access.access(call.bucket()).acl().owner().name())) {

@@ -67,7 +67,7 @@ record S3Operation(
         List.of(headers));
   }
 
-  boolean obeys(String header) {
+  boolean supportsHeader(String header) {
     return headers.stream()
         .anyMatch(it ->
             it.endsWith("*")
@@ -75,14 +75,14 @@ record S3Operation(
                 : it.equals(header));
   }
 
-  boolean does(S3Action wanted) {
+  boolean hasAction(S3Action wanted) {
     return action.orElse(null) == wanted;
   }
 
   /// Returns whether the operation's headers set the metadata, encryption and lock of a new
   /// version.
   boolean describesNewVersion() {
-    return does(S3Action.PUT_OBJECT) && !subresource.equals("uploadId");
+    return hasAction(S3Action.PUT_OBJECT) && !subresource.equals("uploadId");
   }
 
   /// Returns whether an `x-amz-checksum-` header describes the request body. When a multipart

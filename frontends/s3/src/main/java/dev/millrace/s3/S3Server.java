@@ -59,17 +59,17 @@ public final class S3Server implements AutoCloseable {
   ///
   /// @throws dev.millrace.base.MillraceException UNAVAILABLE when the address cannot be bound
   public static S3Server start(Config config, S3Access access, Clock clock, Monitoring monitoring) {
-    HttpLimits usual = HttpLimits.standard();
+    HttpLimits defaults = HttpLimits.standard();
     var limits =
         new HttpLimits(
-            usual.headerBytes(),
-            usual.connections(),
-            usual.connections(),
-            usual.idle(),
+            defaults.headerBytes(),
+            defaults.connections(),
+            defaults.connections(),
+            defaults.idle(),
             BODY_IDLE,
             BODY_BYTES_PER_SECOND,
             BODY_IDLE,
-            usual.stop());
+            defaults.stop());
     var http =
         new HttpConfig(
             config.bind(),

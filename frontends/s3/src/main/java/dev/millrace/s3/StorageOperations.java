@@ -166,12 +166,13 @@ final class StorageOperations {
             "DeleteObject",
             "DELETE /bucket/key",
             S3Action.DELETE_OBJECT,
-            Deletes::one,
+            Deletes::deleteObject,
             Deletes.FORCE,
             Locks.BYPASS,
             "x-amz-if-match-size",
             "x-amz-if-match-last-modified-time"),
-        operation("DeleteObjects", "POST /bucket?delete", null, Deletes::many, Locks.BYPASS));
+        operation(
+            "DeleteObjects", "POST /bucket?delete", null, Deletes::deleteObjects, Locks.BYPASS));
   }
 
   private static List<S3Operation> uploads() {

@@ -33,11 +33,11 @@ final class JobGrants {
 
   /// Wraps a source of task data. Whenever the source is opened for a task order, the order's job,
   /// priority and input buckets are recorded for `require`.
-  TaskData.Source watching(TaskData.Source data) {
+  TaskData.Source recordingOrders(TaskData.Source data) {
     return new TaskData.Source() {
       @Override
       public TaskData of(TaskOrder order) {
-        note(order);
+        recordOrder(order);
         return data.of(order);
       }
 
@@ -53,7 +53,7 @@ final class JobGrants {
     };
   }
 
-  private synchronized void note(TaskOrder order) {
+  private synchronized void recordOrder(TaskOrder order) {
     JobId job = order.job().job();
     JobOptions options = order.job().options();
     if (options.volunteers().wanted()) {

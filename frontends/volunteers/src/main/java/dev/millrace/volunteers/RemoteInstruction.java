@@ -54,14 +54,14 @@ record RemoteInstruction(Instruction own, RemoteTasks tasks) implements Instruct
       @Override
       public Bytes run(PieceInput input, OutputStream output, TaskContext context)
           throws IOException {
-        PieceInput shown =
+        PieceInput volunteerInput =
             call.forVolunteer(input, context)
                 .orElseThrow(() ->
                     new MillraceException(
                         ErrorCode.ACCESS_DENIED,
                         "piece: it may identify a person: the cluster's own workers compute it"));
         return tasks.run(
-            info().name(), arguments, call.libraryFingerprint(), shown, output, context);
+            info().name(), arguments, call.libraryFingerprint(), volunteerInput, output, context);
       }
     };
   }

@@ -34,10 +34,10 @@ final class RemoteTasks {
   private static final long CHECK_MILLIS = 100;
 
   /// How often a running task checks again that its input buckets still allow volunteers.
-  private static final long PERMISSION_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final long PERMISSION_CHECK_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   static final long SILENCE_NANOS = TimeUnit.SECONDS.toNanos(60);
-  private static final long LONGEST_NANOS = TimeUnit.HOURS.toNanos(1);
+  private static final long MAX_TASK_NANOS = TimeUnit.HOURS.toNanos(1);
   private static final int MAX_COUNTERS = 64;
   private static final int MESSAGE_CHARS = 200;
 
@@ -127,8 +127,8 @@ final class RemoteTasks {
     private final OutputStream output;
     private final TaskContext context;
     private final long beganNanos = clock.nanoTime();
-    private long heardNanos = beganNanos;
-    private long permittedNanos = beganNanos;
+    private long lastPacketNanos = beganNanos;
+    private long lastPermissionCheckNanos = beganNanos;
 
     /// The range of the input that is currently in the context's buffer.
     private int bufferedSegment = -1;
@@ -162,11 +162,11 @@ final class RemoteTasks {
 
     private Packet.OfTask next() {
       while (true) {
-        check();
+        requireMayContinue();
         try {
           Packet.OfTask packet = inbox.poll(CHECK_MILLIS, TimeUnit.MILLISECONDS);
           if (packet != null) {
-            heardNanos = clock.nanoTime();
+            lastPacketNanos = clock.nanoTime();
             return packet;
           }
         } catch (InterruptedException _) {
@@ -176,41 +176,41 @@ final class RemoteTasks {
       }
     }
 
-    private void check() {
+    private void requireMayContinue() {
       context.check();
       long now = clock.nanoTime();
-      if (now - heardNanos >= SILENCE_NANOS || now - beganNanos >= LONGEST_NANOS) {
+      if (now - lastPacketNanos >= SILENCE_NANOS || now - beganNanos >= MAX_TASK_NANOS) {
         throw failure("it takes too long");
       }
-      if (now - permittedNanos >= PERMISSION_NANOS) {
+      if (now - lastPermissionCheckNanos >= PERMISSION_CHECK_NANOS) {
         grants.require(context.job());
-        permittedNanos = now;
+        lastPermissionCheckNanos = now;
       }
     }
 
     void send(Packet packet) {
       do {
-        check();
+        requireMayContinue();
       } while (!channel.awaitRoom(CHECK_MILLIS));
       channel.send(packet);
     }
 
     /// Reads the bytes that the volunteer asks for, after checking that they are within its piece.
-    private byte[] read(Packet.Read wanted) {
+    private byte[] read(Packet.Read request) {
       List<Segment> segments = input.segments();
-      int index = wanted.segment();
+      int index = request.segment();
       if (index < 0
           || index >= segments.size()
-          || wanted.length() <= 0
-          || wanted.length() > Packet.DATA_BYTES
-          || wanted.position() < 0
-          || wanted.position() > segments.get(index).lengthBytes() - wanted.length()) {
+          || request.length() <= 0
+          || request.length() > Packet.DATA_BYTES
+          || request.position() < 0
+          || request.position() > segments.get(index).lengthBytes() - request.length()) {
         throw failure("it asked for bytes outside its piece, or for too many");
       }
       byte[] buffer = context.buffer();
-      byte[] data = new byte[wanted.length()];
+      byte[] data = new byte[request.length()];
       for (int done = 0; done < data.length; ) {
-        long position = wanted.position() + done;
+        long position = request.position() + done;
         if (index != bufferedSegment
             || position < bufferedPosition
             || position >= bufferedPosition + bufferedBytes) {

@@ -37,17 +37,17 @@ import java.util.stream.Stream;
 public final class VolunteerEndpoint implements Registration {
 
   /// The heap that one volunteer task can use on the gateway, for its buffer and its packets.
-  private static final long PLACE_BYTES = 2 * ByteUnits.MIB;
+  private static final long BYTES_PER_TASK = 2 * ByteUnits.MIB;
 
   /// Volunteers' tasks may use at most the maximum heap size divided by this number.
-  private static final int HEAP_SHARE = 4;
+  private static final int HEAP_DIVISOR = 4;
 
   private static final String BEARER = "Bearer ";
 
   private final VolunteerAdmin admin;
   private final Duties duties;
   private final VolunteerSession.Parts parts;
-  private final int mostSessions;
+  private final int maxSessions;
   private final Set<VolunteerSession> sessions = ConcurrentHashMap.newKeySet();
 
   /// The sessions that had ended when `stepChannels` last ran. They are removed on its next run,
@@ -57,7 +57,7 @@ public final class VolunteerEndpoint implements Registration {
   /// The sessions whose end hasn't been recorded in the catalog yet.
   private final Map<VolunteerId, VolunteerSession> unreported = new ConcurrentHashMap<>();
 
-  private final ExecutorService stopping = Executors.newVirtualThreadPerTaskExecutor();
+  private final ExecutorService cleanupExecutor = Executors.newVirtualThreadPerTaskExecutor();
   private final List<Registration> timers = new CopyOnWriteArrayList<>();
   private volatile List<GatewayAddress> gateways = List.of();
 
@@ -65,18 +65,18 @@ public final class VolunteerEndpoint implements Registration {
   private boolean closed;
 
   @GuardedBy("this")
-  private boolean stepping;
+  private boolean timersStarted;
 
   public VolunteerEndpoint(VolunteerAdmin admin, ProxyWorkers host, IdSource ids, Duties duties) {
     this.duties = duties;
     this.admin = admin;
-    this.mostSessions = (int) (Runtime.getRuntime().maxMemory() / HEAP_SHARE / PLACE_BYTES);
+    this.maxSessions = (int) (Runtime.getRuntime().maxMemory() / HEAP_DIVISOR / BYTES_PER_TASK);
     this.parts =
         new VolunteerSession.Parts(
             host,
             Instructions.load(),
             admin.records(),
-            new Semaphore(mostSessions),
+            new Semaphore(maxSessions),
             ids,
             duties.clock());
   }
@@ -124,21 +124,21 @@ public final class VolunteerEndpoint implements Registration {
       if (other.volunteer().equals(session.volunteer()) && other.hasEnded()) {
         remove(other);
       } else if (other.volunteer().equals(session.volunteer())) {
-        other.replaced();
+        other.endAsReplaced();
       }
     }
-    if (closed || sessions.size() >= mostSessions) {
+    if (closed || sessions.size() >= maxSessions) {
       throw new MillraceException(
           ErrorCode.BUSY, "gateway: it can't accept more volunteers right now: try again later");
     }
-    if (!stepping) {
-      stepping = true;
+    if (!timersStarted) {
+      timersStarted = true;
       // Use two threads, so that an unresponsive catalog can't delay packets.
       timers.add(duties.start(Duty.VOLUNTEER_PACKETS, this::stepChannels));
-      timers.add(duties.start(Duty.VOLUNTEERS, this::review));
+      timers.add(duties.start(Duty.VOLUNTEERS, this::syncWithCatalog));
     }
     sessions.add(session);
-    var _ = session.channel().ended().thenRunAsync(session::leave, stopping);
+    var _ = session.channel().ended().thenRunAsync(session::leave, cleanupExecutor);
   }
 
   private void stepChannels() {
@@ -161,7 +161,7 @@ public final class VolunteerEndpoint implements Registration {
 
   /// Ends the sessions of revoked or suspended volunteers, and updates the sessions' presence
   /// records in the catalog.
-  private void review() {
+  private void syncWithCatalog() {
     List<VolunteerSession> arrived =
         Stream.concat(sessions.stream(), unreported.values().stream())
             .filter(VolunteerSession::hasArrived)
@@ -174,7 +174,7 @@ public final class VolunteerEndpoint implements Registration {
     for (VolunteerSession session : arrived) {
       if (session.admit(Optional.ofNullable(reputations.get(session.volunteer())))) {
         session.offer();
-        session.tell(gateways);
+        session.sendGatewayList(gateways);
       }
     }
     for (VolunteerSession session : arrived) {
@@ -194,6 +194,6 @@ public final class VolunteerEndpoint implements Registration {
     }
     timers.forEach(Registration::close);
     sessions.forEach(this::remove);
-    stopping.close();
+    cleanupExecutor.close();
   }
 }

@@ -66,10 +66,10 @@ final class VolunteerSession {
   /// catalog.
   private volatile Packet.@Nullable Hello hello;
 
-  private volatile Optional<String> pause = Optional.empty();
+  private volatile Optional<String> pauseReason = Optional.empty();
 
   @GuardedBy("this")
-  private Optional<Registration> hosted = Optional.empty();
+  private Optional<Registration> workerRegistration = Optional.empty();
 
   @GuardedBy("this")
   private NodeId worker;
@@ -108,10 +108,10 @@ final class VolunteerSession {
   }
 
   private void receive(Packet packet) {
-    if (packet instanceof Packet.Hello first && hello == null) {
-      greet(first);
+    if (packet instanceof Packet.Hello helloPacket && hello == null) {
+      greet(helloPacket);
     } else if (packet instanceof Packet.Status(Optional<String> why) && hello != null) {
-      pause = why.map(text -> Text.printable(text, PAUSE_CHARS));
+      pauseReason = why.map(text -> Text.printable(text, PAUSE_CHARS));
       if (why.isPresent()) {
         withdraw();
       }
@@ -122,26 +122,31 @@ final class VolunteerSession {
     }
   }
 
-  private void greet(Packet.Hello first) {
-    if (first.version() != Packet.VERSION || first.slots() < 1 || first.places() < first.slots()) {
+  private void greet(Packet.Hello helloPacket) {
+    if (helloPacket.version() != Packet.VERSION
+        || helloPacket.slots() < 1
+        || helloPacket.places() < helloPacket.slots()) {
       end(
           "its hello has another version than "
               + Packet.VERSION
               + ", or no slot and place: see docs/design/protocol.md",
           false);
-    } else if (shared(first).isEmpty()) {
+    } else if (compatibleInstructions(helloPacket).isEmpty()) {
       end("its Millrace version doesn't match the cluster's: install the cluster's release", false);
     } else {
       try {
-        pause = first.pause().map(text -> Text.printable(text, PAUSE_CHARS));
+        pauseReason = helloPacket.pause().map(text -> Text.printable(text, PAUSE_CHARS));
         if (admit(Optional.ofNullable(parts.records().reputations().get(volunteer.id())))) {
           parts
               .records()
-              .arrive(
+              .recordConnection(
                   volunteer.id(),
-                  presence(first, pause.isPresent() ? State.PAUSED : State.READY, pause));
+                  presence(
+                      helloPacket,
+                      pauseReason.isPresent() ? State.PAUSED : State.READY,
+                      pauseReason));
           channel.send(new Packet.Welcome(volunteer.name()));
-          hello = first;
+          hello = helloPacket;
           offer();
           LOG.info("event=volunteer-joined name={} address={}", volunteer.name(), address);
         }
@@ -152,10 +157,10 @@ final class VolunteerSession {
   }
 
   /// Returns the built-in instructions for which the volunteer has the same version as this node.
-  private List<Instruction> shared(Packet.Hello first) {
+  private List<Instruction> compatibleInstructions(Packet.Hello helloPacket) {
     return parts.builtIn().all().stream()
-        .filter(
-            own -> Long.valueOf(own.semantics()).equals(first.programs().get(own.info().name())))
+        .filter(own ->
+            Long.valueOf(own.semantics()).equals(helloPacket.programs().get(own.info().name())))
         .<Instruction>map(own -> new RemoteInstruction(own, tasks))
         .toList();
   }
@@ -175,22 +180,32 @@ final class VolunteerSession {
 
   /// Offers the volunteer to the balancer, if it wants tasks and the gateway has capacity for them.
   synchronized void offer() {
-    Packet.Hello first = hello;
-    if (first == null || hosted.isPresent() || pause.isPresent() || hasEnded()) {
+    Packet.Hello helloPacket = hello;
+    if (helloPacket == null
+        || workerRegistration.isPresent()
+        || pauseReason.isPresent()
+        || hasEnded()) {
       return;
     }
-    int places = Math.min(Math.min(first.places(), MAX_PLACES), parts.places().availablePermits());
+    int places =
+        Math.min(Math.min(helloPacket.places(), MAX_PLACES), parts.places().availablePermits());
     if (places > 0 && parts.places().tryAcquire(places)) {
       worker = new NodeId(parts.ids().timeOrdered());
-      var size = new ProxyWorkers.Size(Math.min(first.slots(), places), places);
+      var size = new ProxyWorkers.Size(Math.min(helloPacket.slots(), places), places);
       try {
         Registration registration =
             parts
                 .host()
-                .hostVolunteer(worker, volunteer.id(), size, shared(first), grants::watching);
-        hosted = Optional.of(Registration.of(() -> parts.places().release(places), registration));
+                .hostVolunteer(
+                    worker,
+                    volunteer.id(),
+                    size,
+                    compatibleInstructions(helloPacket),
+                    grants::recordingOrders);
+        workerRegistration =
+            Optional.of(Registration.of(() -> parts.places().release(places), registration));
       } finally {
-        if (hosted.isEmpty()) {
+        if (workerRegistration.isEmpty()) {
           parts.places().release(places);
         }
       }
@@ -200,8 +215,8 @@ final class VolunteerSession {
   /// Unregisters the worker, which the balancer then treats as lost, and waits for its tasks to
   /// stop.
   synchronized void withdraw() {
-    hosted.ifPresent(Registration::close);
-    hosted = Optional.empty();
+    workerRegistration.ifPresent(Registration::close);
+    workerRegistration = Optional.empty();
   }
 
   /// Ends the session with a `Bye` packet. The endpoint closes the socket a moment later.
@@ -210,7 +225,7 @@ final class VolunteerSession {
     channel.closed(why);
   }
 
-  synchronized void tell(List<GatewayAddress> gateways) {
+  synchronized void sendGatewayList(List<GatewayAddress> gateways) {
     if (hello != null && !gateways.equals(gatewaysTold)) {
       gatewaysTold = gateways;
       channel.send(new Packet.Gateways(gateways));
@@ -222,45 +237,47 @@ final class VolunteerSession {
   /// @param stored the presence record, read after this session was recorded
   void report(Row<Presence> stored) {
     if (!stored.value().session().equals(id)) {
-      replaced();
+      endAsReplaced();
       return;
     }
-    Presence now = present(Objects.requireNonNull(hello));
+    Presence now = samplePresence(Objects.requireNonNull(hello));
     Connection before = stored.value().connection();
     if (now.state() != stored.value().state()
         || !now.connection().pause().equals(before.pause())
         || !now.connection().worker().equals(before.worker())
         || Math.abs(now.connection().seenMillis() - before.seenMillis())
-            >= VolunteerRecords.PRESENCE_MILLIS) {
+            >= VolunteerRecords.PRESENCE_RENEWAL_MILLIS) {
       parts.records().renew(stored, now);
     }
   }
 
-  void replaced() {
+  void endAsReplaced() {
     end("another PC has connected with its token: give each PC its own", false);
   }
 
-  private synchronized Presence present(Packet.Hello first) {
+  private synchronized Presence samplePresence(Packet.Hello helloPacket) {
     boolean worked = !tasks.isEmpty() || tasks.begun() != tasksSeen;
     tasksSeen = tasks.begun();
     if (hasEnded()) {
-      return presence(first, State.OFFLINE, Optional.empty());
+      return presence(helloPacket, State.OFFLINE, Optional.empty());
     }
-    if (hosted.isEmpty()) {
-      return presence(first, State.PAUSED, pause.or(() -> Optional.of("its gateway is full")));
+    if (workerRegistration.isEmpty()) {
+      return presence(
+          helloPacket, State.PAUSED, pauseReason.or(() -> Optional.of("its gateway is full")));
     }
-    return presence(first, worked ? State.WORKING : State.READY, Optional.empty());
+    return presence(helloPacket, worked ? State.WORKING : State.READY, Optional.empty());
   }
 
-  private synchronized Presence presence(Packet.Hello first, State state, Optional<String> why) {
+  private synchronized Presence presence(
+      Packet.Hello helloPacket, State state, Optional<String> why) {
     return new Presence(
         id,
         state,
         new Connection(
             worker.toString(),
             address,
-            first.limits(),
-            first.controlGroup(),
+            helloPacket.limits(),
+            helloPacket.controlGroup(),
             why,
             parts.clock().currentMillis()));
   }

@@ -40,7 +40,7 @@ public final class ClientEndpoint implements ClientService, Registration {
 
   private final Function<Bytes, Optional<ClientKey>> keys;
   private final ClientHandler.Parts parts;
-  private final Set<ClientHandler> visits = ConcurrentHashMap.newKeySet();
+  private final Set<ClientHandler> handlers = ConcurrentHashMap.newKeySet();
   private final Wakeup connected = new Wakeup();
   private volatile boolean closed;
 
@@ -67,7 +67,7 @@ public final class ClientEndpoint implements ClientService, Registration {
   @Override
   public ClientService.Handler begin(ClientKey key, ClientService.Client client) {
     ClientHandler handler = new ClientHandler(key, client, parts);
-    visits.add(handler);
+    handlers.add(handler);
     connected.signal();
     if (closed) {
       handler.ended();
@@ -78,20 +78,20 @@ public final class ClientEndpoint implements ClientService, Registration {
   /// Ends the sessions of clients that have timed out or whose key was revoked, and stops the
   /// workers of ended sessions.
   public void step() {
-    if (visits.isEmpty()) {
+    if (handlers.isEmpty()) {
       DutyRun.idleUntil(connected);
     }
-    for (ClientHandler handler : List.copyOf(visits)) {
+    for (ClientHandler handler : List.copyOf(handlers)) {
       if (withKey(handler.key().publicKey()).isEmpty()) {
-        handler.giveUp(
+        handler.endSession(
             ErrorCode.UNAUTHENTICATED,
             "its key was revoked: get another with 'millrace clients add'");
       } else if (handler.isSilent()) {
-        handler.giveUp(
+        handler.endSession(
             ErrorCode.NO_SUCH_SESSION,
             "it was silent for " + Connection.TIMEOUT.toSeconds() + " s: connect again");
       }
-      if (handler.hasEnded() && visits.remove(handler)) {
+      if (handler.hasEnded() && handlers.remove(handler)) {
         stopping.execute(handler::stopWorker);
       }
     }
@@ -99,7 +99,7 @@ public final class ClientEndpoint implements ClientService, Registration {
 
   public ClientUsage usage() {
     return new ClientUsage(
-        visits.stream()
+        handlers.stream()
             .flatMap(handler -> handler.worker().stream())
             .map(ForeignWorker::status)
             .sorted(Comparator.comparing(ClientUsage.Foreign::id))
@@ -110,7 +110,7 @@ public final class ClientEndpoint implements ClientService, Registration {
   @Override
   public void close() {
     closed = true;
-    visits.forEach(ClientHandler::ended);
+    handlers.forEach(ClientHandler::ended);
     step();
     stopping.close();
   }

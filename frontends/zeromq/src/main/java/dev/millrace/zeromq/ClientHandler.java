@@ -50,7 +50,7 @@ final class ClientHandler implements ClientService.Handler {
   private volatile @Nullable ForeignWorker worker;
 
   @GuardedBy("this")
-  private Registration hosted = () -> {};
+  private Registration workerRegistration = () -> {};
 
   ClientHandler(ClientKey key, ClientService.Client client, Parts parts) {
     this.key = key;
@@ -68,7 +68,7 @@ final class ClientHandler implements ClientService.Handler {
         connection.endRequest();
       }
     } catch (MillraceException e) {
-      count(String.valueOf(e.getMessage()));
+      recordRefusal(String.valueOf(e.getMessage()));
       throw e;
     }
   }
@@ -78,10 +78,10 @@ final class ClientHandler implements ClientService.Handler {
       case ClientRequest.Fetch fetch -> receipt(fetch(fetch), encoding);
       case ClientRequest.Store store -> receipt(store(store), encoding);
       case ClientRequest.Idle idle -> register(idle).nextOrder(idle, encoding);
-      case ClientRequest.OfAttempt news ->
+      case ClientRequest.OfAttempt attemptRequest ->
           worker()
-              .orElseThrow(() -> ForeignTask.notInFlight(news.attempt()))
-              .handle(news, encoding);
+              .orElseThrow(() -> ForeignTask.notInFlight(attemptRequest.attempt()))
+              .handle(attemptRequest, encoding);
     };
   }
 
@@ -129,7 +129,7 @@ final class ClientHandler implements ClientService.Handler {
     if (known == null) {
       NodeId id = new NodeId(parts.ids().timeOrdered());
       known = new ForeignWorker(id, key, offer, connection);
-      hosted = parts.host().host(id, known);
+      workerRegistration = parts.host().host(id, known);
       worker = known;
       LOG.info("event=foreign-worker-joined worker={} key={} program={}", id, key.id(), key.name());
     }
@@ -139,7 +139,7 @@ final class ClientHandler implements ClientService.Handler {
   /// Stops the client's worker, and waits for its tasks to end. Call it after the session has
   /// ended.
   synchronized void stopWorker() {
-    hosted.close();
+    workerRegistration.close();
     worker().ifPresent(gone -> LOG.info("event=foreign-worker-left worker={}", gone.status().id()));
   }
 
@@ -149,10 +149,10 @@ final class ClientHandler implements ClientService.Handler {
 
   @Override
   public void refused(DropReason reason) {
-    count(reason.name());
+    recordRefusal(reason.name());
   }
 
-  private void count(String reason) {
+  private void recordRefusal(String reason) {
     long count = parts.refusals().incrementAndGet();
     if (Long.bitCount(count) == 1) { // A client must not be able to fill the log.
       LOG.info("event=client-refused key={} count={} reason=\"{}\"", key.id(), count, reason);
@@ -166,9 +166,9 @@ final class ClientHandler implements ClientService.Handler {
 
   /// Ends the session. The connection stays open, and all further requests on it fail with this
   /// error.
-  void giveUp(ErrorCode code, String why) {
+  void endSession(ErrorCode code, String why) {
     if (connection.end(failure(code, why))) {
-      count(why);
+      recordRefusal(why);
     }
   }
 

@@ -38,7 +38,7 @@ final class Connection {
   @GuardedBy("this")
   private long lastRequestNanos;
 
-  private volatile @Nullable MillraceException end;
+  private volatile @Nullable MillraceException endReason;
 
   Connection(ClientService.Client client, Clock clock) {
     this.client = client;
@@ -49,7 +49,7 @@ final class Connection {
   ///   the connection was ended
   synchronized void beginRequest() {
     requireOpen();
-    if (inRequest || oldest().isPresent()) {
+    if (inRequest || oldestUnanswered().isPresent()) {
       throw new MillraceException(
           ErrorCode.BUSY,
           "client: its last request has not ended: answer all pieces, and wait for the answer");
@@ -63,7 +63,7 @@ final class Connection {
   }
 
   void requireOpen() {
-    MillraceException reason = end;
+    MillraceException reason = endReason;
     if (reason != null) {
       throw new MillraceException(reason.code(), String.valueOf(reason.getMessage()));
     }
@@ -79,7 +79,7 @@ final class Connection {
             clock.nanoTime());
     synchronized (this) {
       pending.add(pendingRequest);
-      settle();
+      removeCompletedRequests();
     }
     return pendingRequest.response();
   }
@@ -89,7 +89,7 @@ final class Connection {
   /// @param owesRequests whether the client must also keep sending requests, as a worker must
   synchronized boolean isSilent(boolean owesRequests) {
     long limitNanos = clock.nanoTime() - TIMEOUT.toNanos();
-    return oldest().filter(pending -> pending.sentNanos() - limitNanos < 0).isPresent()
+    return oldestUnanswered().filter(pending -> pending.sentNanos() - limitNanos < 0).isPresent()
         || (owesRequests && !inRequest && lastRequestNanos - limitNanos < 0);
   }
 
@@ -100,24 +100,24 @@ final class Connection {
     if (hasEnded()) {
       return false;
     }
-    end = reason;
-    settle();
+    endReason = reason;
+    removeCompletedRequests();
     return true;
   }
 
   boolean hasEnded() {
-    return end != null;
+    return endReason != null;
   }
 
   @GuardedBy("this")
-  private Optional<PendingRequest> oldest() {
-    settle();
+  private Optional<PendingRequest> oldestUnanswered() {
+    removeCompletedRequests();
     return Optional.ofNullable(pending.peek());
   }
 
   @GuardedBy("this")
-  private void settle() {
-    MillraceException reason = end;
+  private void removeCompletedRequests() {
+    MillraceException reason = endReason;
     if (reason != null) {
       pending.forEach(pendingRequest -> pendingRequest.response().completeExceptionally(reason));
     }

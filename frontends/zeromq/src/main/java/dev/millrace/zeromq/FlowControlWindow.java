@@ -22,14 +22,14 @@ final class FlowControlWindow {
 
   private final Connection connection;
   private final int credit;
-  private final Runnable check;
+  private final Runnable cancellationCheck;
   private final Deque<Future<Message>> responses = new ArrayDeque<>();
 
-  /// @param check called periodically while waiting, and may throw to end the wait
-  FlowControlWindow(Connection connection, int credit, Runnable check) {
+  /// @param cancellationCheck called periodically while waiting, and may throw to end the wait
+  FlowControlWindow(Connection connection, int credit, Runnable cancellationCheck) {
     this.connection = connection;
     this.credit = credit;
-    this.check = check;
+    this.cancellationCheck = cancellationCheck;
   }
 
   boolean isFull() {
@@ -46,7 +46,7 @@ final class FlowControlWindow {
   }
 
   /// Waits for the response to the oldest request, and returns its body.
-  Bytes take(Header expected) throws IOException {
+  Bytes awaitOldestResponse(Header expected) throws IOException {
     Message response = await(responses.remove());
     if (!response.header().equals(expected)) {
       throw new IOException("the client answered with " + response.header() + ", not " + expected);
@@ -59,7 +59,7 @@ final class FlowControlWindow {
       try {
         return response.get(CHECK_MILLIS, TimeUnit.MILLISECONDS);
       } catch (TimeoutException _) {
-        check.run();
+        cancellationCheck.run();
       } catch (ExecutionException e) {
         throw new IOException(
             Text.printable(String.valueOf(response.exceptionNow().getMessage())), e);

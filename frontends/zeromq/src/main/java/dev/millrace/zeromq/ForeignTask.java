@@ -99,11 +99,15 @@ final class ForeignTask {
   private synchronized void post(Request next) {
     if (ended || !next.what().attempt().equals(attempt)) {
       throw notInFlight(next.what().attempt());
-    } else if (next.what() instanceof ClientRequest.Input wanted
-        && wanted.index() >= segments.size()) {
+    } else if (next.what() instanceof ClientRequest.Input inputRequest
+        && inputRequest.index() >= segments.size()) {
       throw new MillraceException(
           ErrorCode.INVALID_RANGE,
-          "input " + wanted.index() + ": the task has " + segments.size() + ": count them from 0");
+          "input "
+              + inputRequest.index()
+              + ": the task has "
+              + segments.size()
+              + ": count them from 0");
     }
     request = next;
     notifyAll();
@@ -153,39 +157,40 @@ final class ForeignTask {
 
   /// Waits a moment for the worker's next request, and returns null when none has come.
   private synchronized @Nullable Request awaitRequest() {
-    if (!ended && waiting() == null) {
+    if (!ended && pendingRequest() == null) {
       Waits.uninterrupted(
           () -> TimeUnit.MILLISECONDS.timedWait(this, FlowControlWindow.CHECK_MILLIS));
     }
     if (ended) {
-      throw brokenOff("it asked for another task", null);
+      throw abandonedError("it asked for another task", null);
     }
-    return waiting();
+    return pendingRequest();
   }
 
   @GuardedBy("this")
-  private @Nullable Request waiting() {
+  private @Nullable Request pendingRequest() {
     return request == null || request.response().isDone() ? null : request;
   }
 
   private Message execute(Request next) {
     try {
       return switch (next.what()) {
-        case ClientRequest.Input wanted -> send(wanted, next.encoding());
-        case ClientRequest.Output offered -> take(offered, next.encoding());
+        case ClientRequest.Input inputRequest -> sendInput(inputRequest, next.encoding());
+        case ClientRequest.Output offered -> receiveOutput(offered, next.encoding());
         case ClientRequest.Finished(_, long claimedBytes) when claimedBytes != outputBytes ->
             throw failed("it sent " + outputBytes + " bytes, and reported " + claimedBytes);
         case ClientRequest.Running _, ClientRequest.Finished _, ClientRequest.Failed _ ->
             Message.DONE;
       };
     } catch (IOException e) {
-      throw brokenOff(String.valueOf(e.getMessage()), e);
+      throw abandonedError(String.valueOf(e.getMessage()), e);
     }
   }
 
-  private Message send(ClientRequest.Input wanted, Encoding encoding) throws IOException {
-    Segment segment = segments.get((int) wanted.index());
-    var pieces = new PieceSender(window(wanted.credit()), header(segment.lengthBytes()));
+  private Message sendInput(ClientRequest.Input inputRequest, Encoding encoding)
+      throws IOException {
+    Segment segment = segments.get((int) inputRequest.index());
+    var pieces = new PieceSender(window(inputRequest.credit()), header(segment.lengthBytes()));
     byte[] buffer = context.buffer();
     for (long position = 0; position < segment.lengthBytes(); ) {
       int count = input.read(segment, position, buffer, 0, buffer.length);
@@ -197,7 +202,8 @@ final class ForeignTask {
         encoding, segment.label(), segment.offset(), segment.lengthBytes());
   }
 
-  private Message take(ClientRequest.Output offered, Encoding encoding) throws IOException {
+  private Message receiveOutput(ClientRequest.Output offered, Encoding encoding)
+      throws IOException {
     outputBytes +=
         new PieceReceiver(window(offered.credit()), header(offered.lengthBytes()))
             .transferTo(output);
@@ -218,7 +224,7 @@ final class ForeignTask {
         program + ": its foreign worker failed (" + why + "): check the worker and the input");
   }
 
-  private MillraceException brokenOff(String why, @Nullable Throwable cause) {
+  private MillraceException abandonedError(String why, @Nullable Throwable cause) {
     return new MillraceException(
         ErrorCode.UNAVAILABLE,
         program + ": its foreign worker broke off (" + why + "): check the worker",

@@ -50,7 +50,7 @@ final class ForeignWorker implements Instruction {
   private final Connection connection;
   private final SynchronousQueue<ForeignTask> handOver = new SynchronousQueue<>(true);
   private final AtomicLong attempts = new AtomicLong();
-  private volatile @Nullable ForeignTask last;
+  private volatile @Nullable ForeignTask latestTask;
 
   ForeignWorker(NodeId id, ClientKey key, ClientRequest.Idle offer, Connection connection) {
     this.id = id;
@@ -61,7 +61,7 @@ final class ForeignWorker implements Instruction {
   }
 
   ClientUsage.Foreign status() {
-    ForeignTask task = last;
+    ForeignTask task = latestTask;
     return new ClientUsage.Foreign(
         id, info.name(), offer.version(), task != null && !task.hasEnded());
   }
@@ -72,14 +72,14 @@ final class ForeignWorker implements Instruction {
       throw MillraceException.invalid(
           "offer: it differs from the first one: connect again to change it");
     }
-    Optional.ofNullable(last).ifPresent(ForeignTask::end);
-    Waits.uninterrupted(() -> last = handOver.poll(IDLE_MILLIS, TimeUnit.MILLISECONDS));
-    ForeignTask task = last;
+    Optional.ofNullable(latestTask).ifPresent(ForeignTask::end);
+    Waits.uninterrupted(() -> latestTask = handOver.poll(IDLE_MILLIS, TimeUnit.MILLISECONDS));
+    ForeignTask task = latestTask;
     return task == null ? Message.DONE : task.order(encoding);
   }
 
   Message handle(ClientRequest.OfAttempt request, Encoding encoding) {
-    ForeignTask task = last;
+    ForeignTask task = latestTask;
     if (task == null) {
       throw ForeignTask.notInFlight(request.attempt());
     }

@@ -21,7 +21,7 @@ public final class KnownClients {
 
   private final ClusterView view;
   private final Catalog catalog;
-  private volatile Known known = new Known(new MapVersion(0, 0), Map.of());
+  private volatile Known cached = new Known(new MapVersion(0, 0), Map.of());
 
   /// Creates an empty cache, which `refresh` fills.
   public KnownClients(ClusterView view, Catalog catalog) {
@@ -29,20 +29,20 @@ public final class KnownClients {
     this.catalog = catalog;
   }
 
-  public Optional<ClientKey> withKey(Bytes publicKey) {
-    return Optional.ofNullable(known.keys().get(publicKey));
+  public Optional<ClientKey> findByPublicKey(Bytes publicKey) {
+    return Optional.ofNullable(cached.keys().get(publicKey));
   }
 
   /// Reads the keys again if the cluster map has changed. Only one thread at a time may call it.
   /// When the catalog fails, the keys stay as they were.
   public void refresh() {
     MapVersion map = MapVersion.of(view.map());
-    if (map.equals(known.map())) {
+    if (map.equals(cached.map())) {
       return;
     }
     Registry registry =
         Registry.CODEC.read(catalog.query(new CatalogQuery.GetRegistry()).content().toArray());
-    known =
+    cached =
         new Known(
             map,
             registry.clients().stream()

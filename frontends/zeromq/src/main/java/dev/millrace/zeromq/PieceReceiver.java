@@ -13,22 +13,22 @@ import java.nio.ByteBuffer;
 final class PieceReceiver extends BlockInput {
   private final FlowControlWindow window;
   private final Header.FileResponse file;
-  private long unaskedBytes;
-  private long missingBytes;
+  private long unrequestedBytes;
+  private long unreceivedBytes;
   private ByteBuffer piece = ByteBuffer.allocate(0);
 
   /// @param file the header that each piece must have
   PieceReceiver(FlowControlWindow window, Header.FileResponse file) {
     this.window = window;
     this.file = file;
-    this.unaskedBytes = file.fileBytes();
-    this.missingBytes = file.fileBytes();
+    this.unrequestedBytes = file.fileBytes();
+    this.unreceivedBytes = file.fileBytes();
   }
 
   @Override
   public int read(byte[] target, int offset, int length) throws IOException {
     if (!piece.hasRemaining()) {
-      if (missingBytes == 0) {
+      if (unreceivedBytes == 0) {
         return -1;
       }
       piece = ByteBuffer.wrap(next().toArray());
@@ -39,16 +39,16 @@ final class PieceReceiver extends BlockInput {
   }
 
   private Bytes next() throws IOException {
-    while (unaskedBytes > 0 && !window.isFull()) {
+    while (unrequestedBytes > 0 && !window.isFull()) {
       window.send(new Message(new Header.FileRequest(file.file()), Bytes.EMPTY));
-      unaskedBytes -= Message.PIECE_BYTES;
+      unrequestedBytes -= Message.PIECE_BYTES;
     }
-    Bytes next = window.take(file);
-    long dueBytes = Math.min(missingBytes, Message.PIECE_BYTES);
-    if (next.length() != dueBytes) {
-      throw new IOException("a piece has " + next.length() + " bytes, not " + dueBytes);
+    Bytes next = window.awaitOldestResponse(file);
+    long expectedBytes = Math.min(unreceivedBytes, Message.PIECE_BYTES);
+    if (next.length() != expectedBytes) {
+      throw new IOException("a piece has " + next.length() + " bytes, not " + expectedBytes);
     }
-    missingBytes -= dueBytes;
+    unreceivedBytes -= expectedBytes;
     return next;
   }
 }

@@ -35,7 +35,7 @@ final class PieceSender extends BlockOutput {
 
   private void send() throws IOException {
     if (window.isFull()) {
-      window.take(Message.DONE.header());
+      window.awaitOldestResponse(Message.DONE.header());
     }
     window.send(new Message(file, Bytes.copyOf(piece, 0, filledBytes)));
     filledBytes = 0;
@@ -47,7 +47,7 @@ final class PieceSender extends BlockOutput {
       send();
     }
     while (!window.isEmpty()) {
-      window.take(Message.DONE.header());
+      window.awaitOldestResponse(Message.DONE.header());
     }
   }
 }

@@ -36,9 +36,9 @@ final class KnownClientsTest {
     known.refresh();
     register(2);
     known.refresh();
-    assertThat(known.withKey(KEY.publicKey())).contains(KEY);
+    assertThat(known.findByPublicKey(KEY.publicKey())).contains(KEY);
     cluster.put(MemoryCluster.member(2, Role.STORAGE));
     known.refresh();
-    assertThat(known.withKey(KEY.publicKey())).isEmpty();
+    assertThat(known.findByPublicKey(KEY.publicKey())).isEmpty();
   }
 }

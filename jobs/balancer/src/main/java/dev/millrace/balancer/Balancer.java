@@ -103,7 +103,7 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
   /// The rule for resuming the previous run's jobs at the first call that needs them. Empty once
   /// they have been resumed.
   @GuardedBy("waking")
-  private Optional<ResumeRule> sleeping = Optional.empty();
+  private Optional<ResumeRule> pendingRule = Optional.empty();
 
   private volatile ResumeRule rule = ResumeRule.ALL;
 
@@ -143,7 +143,7 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
   /// Lets jobs use the sandbox levels that the store allows, instead of only the full level. Call
   /// it before the first job begins.
   public void followSandboxPolicy(SandboxSettings settings) {
-    sandboxes.follow(settings);
+    sandboxes.useSettings(settings);
   }
 
   /// Continues all jobs that have not ended.
@@ -198,7 +198,7 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
   private boolean resumeIfLeft(JobId id) {
     Optional<Job> job = live.find(id).isPresent() ? Optional.empty() : stored(id);
     boolean resumed = job.isPresent() && !job.get().state().ended() && resume(job.get(), rule);
-    starts.settled(id);
+    starts.clearPostponed(id);
     return resumed;
   }
 
@@ -233,18 +233,18 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
   public void resumeWhenAsked(ResumeRule rule) {
     waking.lock();
     try {
-      sleeping = Optional.of(rule);
+      pendingRule = Optional.of(rule);
     } finally {
       waking.unlock();
     }
   }
 
-  private void wake() {
+  private void resumeIfDue() {
     waking.lock();
     try {
-      if (sleeping.isPresent()) {
-        ResumeRule found = sleeping.get();
-        sleeping = Optional.empty();
+      if (pendingRule.isPresent()) {
+        ResumeRule found = pendingRule.get();
+        pendingRule = Optional.empty();
         resumeAll(found);
       }
     } finally {
@@ -322,7 +322,7 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
   }
 
   private JobProgress acceptAsItIs(JobId id, JobRequest submitted) {
-    wake();
+    resumeIfDue();
     live.checkRoom();
     JobRequest request = sandboxes.assign(submitted);
     ValidatedRequest valid = admission.validate(id, request);
@@ -358,7 +358,7 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
     Admitted admitted = admission.admit(valid);
     if (inCluster) {
       OwnedProgram program = OwnedProgram.of(admitted.spec());
-      live.recall(program, historicalCosts.take(program));
+      live.recall(program, historicalCosts.takeLastAttempts(program));
     }
     Optional<PartialReuse.Found> found =
         request.reuse() == JobRequest.Reuse.ALLOWED
@@ -383,7 +383,7 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
       job = catalog.execute(accept);
     } catch (MillraceException e) {
       if (e.code() == ErrorCode.TIMEOUT && !inCluster) {
-        disown(id); // The job may have been accepted, but no one knows its id.
+        abandon(id); // The job may have been accepted, but no one knows its id.
       }
       throw e;
     }
@@ -396,7 +396,7 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
         : live.begin(job, admitted);
   }
 
-  private void disown(JobId id) {
+  private void abandon(JobId id) {
     try {
       String why = "job " + id + ": accepting it took too long: submit it again";
       var error = ErrorMessage.of(ErrorCode.TIMEOUT, why);
@@ -413,7 +413,7 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
 
   @Override
   public JobProgress await(JobId id, long revision, Duration atMost) {
-    wake();
+    resumeIfDue();
 
     if (atMost.isPositive() && isPostponed(id)) {
       Waits.pause("job " + id, Collections.min(List.of(atMost, POSTPONED_PAUSE)));
@@ -432,7 +432,7 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
   ///
   /// @param task the first task whose piece the reader hasn't received
   public ResultUpdate result(JobId id, int task) {
-    wake();
+    resumeIfDue();
     if (isPostponed(id)) {
       Waits.pause("job " + id, POSTPONED_PAUSE);
       return new ResultUpdate.Pieces(List.of());
@@ -517,7 +517,7 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
   }
 
   private JobProgress retry(JobId id) {
-    wake();
+    resumeIfDue();
     live.checkRoom();
     Job failed = catalog.query(new CatalogQuery.GetJob(id));
     live.checkRoomForFiles(failed.spec().program());
@@ -589,7 +589,7 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
     programs.close();
     waking.lock();
     try {
-      if (sleeping.isEmpty()) {
+      if (pendingRule.isEmpty()) {
         rule.stoppedNormally(live.unfinished());
       }
     } finally {

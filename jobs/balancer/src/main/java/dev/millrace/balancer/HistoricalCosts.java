@@ -23,7 +23,7 @@ final class HistoricalCosts {
   private static final int MAX_PROGRAMS = 1000;
 
   /// A program with a longer text is not remembered.
-  private static final long PROGRAM_BYTES = ByteUnits.KIB;
+  private static final long MAX_PROGRAM_BYTES = ByteUnits.KIB;
 
   private final Catalog catalog;
   private final Map<OwnedProgram, JobId> lastJobs = new ConcurrentHashMap<>();
@@ -38,14 +38,16 @@ final class HistoricalCosts {
     boolean computed =
         job.state() == JobState.SUCCEEDED
             && job.provenance().flatMap(Provenance::reusedFrom).isEmpty();
-    if (computed && lastJobs.size() < MAX_PROGRAMS && ProgramText.bytes(program) <= PROGRAM_BYTES) {
+    if (computed
+        && lastJobs.size() < MAX_PROGRAMS
+        && ProgramText.bytes(program) <= MAX_PROGRAM_BYTES) {
       lastJobs.putIfAbsent(OwnedProgram.of(job.spec()), job.id());
     }
   }
 
   /// Returns the finished first-stage task attempts of the program's last job, and forgets that
   /// job. Later calls for the same program return an empty list.
-  List<TaskAttempt> take(OwnedProgram program) {
+  List<TaskAttempt> takeLastAttempts(OwnedProgram program) {
     JobId job = lastJobs.remove(program);
     if (job == null) {
       return List.of();

@@ -29,7 +29,7 @@ import java.util.stream.Gatherers;
 /// Deletes the leftover data and records of old jobs, as [JobRetentionRule] defines. One thread
 /// must call [#step] regularly.
 public final class JobCleanup {
-  private static final List<BucketName> SWEPT =
+  private static final List<BucketName> JOB_DATA_BUCKETS =
       List.of(
           BucketName.INPUTS,
           BucketName.RESULTS,
@@ -63,18 +63,18 @@ public final class JobCleanup {
   /// jobs whose results no longer exist. Files that unfinished jobs use are kept. Results are
   /// deleted before the jobs that computed them.
   ///
-  /// @param results whether to delete old results too. Pass false if `Expiry` handles them, since
-  ///   it also takes into account when a result was last requested
-  public Removed step(boolean results) {
+  /// @param deleteResults whether to delete old results too. Pass false if `Expiry` handles them,
+  ///   since it also takes into account when a result was last requested
+  public Removed step(boolean deleteResults) {
     Set<ObjectRef> inUse = new HashSet<>();
-    eachInUse(ref -> {
-      if (SWEPT.contains(ref.bucket())) {
+    forEachVersionInUse(ref -> {
+      if (JOB_DATA_BUCKETS.contains(ref.bucket())) {
         inUse.add(ref);
       }
     });
     int versions = 0;
-    for (BucketName bucket : SWEPT) {
-      versions += results || !bucket.equals(BucketName.RESULTS) ? sweep(bucket, inUse) : 0;
+    for (BucketName bucket : JOB_DATA_BUCKETS) {
+      versions += deleteResults || !bucket.equals(BucketName.RESULTS) ? sweep(bucket, inUse) : 0;
     }
     Set<JobId> copied = SourceRecords.copiedJobs(catalog::query);
     int forgotten =
@@ -83,7 +83,7 @@ public final class JobCleanup {
                     new CatalogQuery.FindUnusedJobs(last.map(Job::id), StoredJobs.PAGE_JOBS)))
             .filter(job -> !copied.contains(job.id()))
             .gather(Gatherers.windowFixed(StoredJobs.PAGE_JOBS))
-            .mapToInt(this::forget)
+            .mapToInt(this::removeOldJobRecords)
             .sum();
     return new Removed(versions, forgotten);
   }
@@ -91,11 +91,11 @@ public final class JobCleanup {
   /// Returns the versions that unfinished jobs read.
   public Set<VersionId> inputsInUse() {
     Set<VersionId> inUse = new HashSet<>();
-    eachInUse(ref -> ref.version().ifPresent(inUse::add));
+    forEachVersionInUse(ref -> ref.version().ifPresent(inUse::add));
     return inUse;
   }
 
-  private void eachInUse(Consumer<ObjectRef> action) {
+  private void forEachVersionInUse(Consumer<ObjectRef> action) {
     new StoredJobs(catalog)
         .unfinished()
         .forEach(job -> {
@@ -115,14 +115,14 @@ public final class JobCleanup {
         .orElse(List.of());
   }
 
-  private int forget(List<Job> jobs) {
-    List<Job> old = rule.old(jobs, clock.currentMillis());
+  private int removeOldJobRecords(List<Job> jobs) {
+    List<Job> old = rule.expiredJobs(jobs, clock.currentMillis());
     Set<JobId> inUse =
         catalog.query(new CatalogQuery.JobsInUse(old.stream().map(Job::id).toList()));
     int forgotten = 0;
     for (Job job : old) {
       boolean kept = inUse.contains(job.id()) || resultStillExists(job);
-      forgotten += !kept && gone(new CatalogCommand.ForgetJob(job.id())) ? 1 : 0;
+      forgotten += !kept && tryRemove(new CatalogCommand.ForgetJob(job.id())) ? 1 : 0;
     }
     return forgotten;
   }
@@ -153,14 +153,14 @@ public final class JobCleanup {
       for (ObjectRef ref : expired) {
         var destroy =
             new CatalogCommand.DestroyVersion(bucket, ref.key(), ref.version().orElseThrow());
-        removed += gone(destroy) ? 1 : 0;
+        removed += tryRemove(destroy) ? 1 : 0;
       }
       after = page.flatMap(ListPage::next);
     } while (after.isPresent());
     return removed;
   }
 
-  private boolean gone(CatalogCommand<?> command) {
+  private boolean tryRemove(CatalogCommand<?> command) {
     // Tolerate the failure, because the version or job may have been removed in the meantime.
     return Failures.tolerating(Failures.USER_ERRORS, () -> catalog.execute(command));
   }

@@ -32,7 +32,7 @@ record JobRetentionRule(long keepMillis) {
 
   /// Returns the jobs that ended at least the retention period ago. The caller removes their
   /// records unless a version or another job refers to them.
-  List<Job> old(List<Job> jobs, long nowMillis) {
+  List<Job> expiredJobs(List<Job> jobs, long nowMillis) {
     return jobs.stream()
         .filter(job -> job.state().ended() && nowMillis - job.endedMillis() >= keepMillis)
         .toList();

@@ -38,7 +38,7 @@ final class JobStarts {
 
   /// Clears a job's postponed state because it is running, has ended or doesn't exist. Call this
   /// inside [#attempt].
-  void settled(JobId id) {
+  void clearPostponed(JobId id) {
     postponed.remove(id);
   }
 

@@ -25,32 +25,32 @@ public final class ResultStream {
   }
 
   private final Source source;
-  private final Function<Stored, ContentReader> content;
+  private final Function<Stored, ContentReader> contentOpener;
 
-  public ResultStream(Source source, Function<Stored, ContentReader> content) {
+  public ResultStream(Source source, Function<Stored, ContentReader> contentOpener) {
     this.source = source;
-    this.content = content;
+    this.contentOpener = contentOpener;
   }
 
   /// Implements [dev.millrace.client.Jobs#output].
   public void write(JobId job, OutputStream sink) {
     int task = 0;
     long offset = 0;
-    List<Extent> read = new ArrayList<>();
+    List<Extent> extentsRead = new ArrayList<>();
     while (true) {
       switch (source.result(job, task)) {
         case ResultUpdate.Pieces(List<Stored> pieces) -> {
           for (Stored piece : pieces) {
             writePiece(job, piece, sink);
             task++;
-            read.addAll(extents(piece));
+            extentsRead.addAll(extents(piece));
             offset += piece.sizeBytes();
           }
         }
         case ResultUpdate.Whole(Stored result) -> {
-          requireBeginning(job, read, extents(result));
+          requirePrefixOfResult(job, extentsRead, extents(result));
           if (offset != result.sizeBytes()) {
-            content.apply(result).transferTo(offset, result.sizeBytes() - offset, sink);
+            contentOpener.apply(result).transferTo(offset, result.sizeBytes() - offset, sink);
           }
           return;
         }
@@ -60,8 +60,10 @@ public final class ResultStream {
 
   /// Checks that the extents already read are a prefix of the final result. A piece that is lost
   /// before the job ends is recomputed, and may then contain different bytes.
-  private static void requireBeginning(JobId job, List<Extent> read, List<Extent> whole) {
-    if (read.size() > whole.size() || !whole.subList(0, read.size()).equals(read)) {
+  private static void requirePrefixOfResult(
+      JobId job, List<Extent> extentsRead, List<Extent> whole) {
+    if (extentsRead.size() > whole.size()
+        || !whole.subList(0, extentsRead.size()).equals(extentsRead)) {
       throw new MillraceException(
           ErrorCode.UNAVAILABLE,
           "result of job " + job + ": a piece was computed again after it was read: read it again");
@@ -76,7 +78,7 @@ public final class ResultStream {
 
   private void writePiece(JobId job, Stored piece, OutputStream sink) {
     try {
-      content.apply(piece).transferTo(0, piece.sizeBytes(), sink);
+      contentOpener.apply(piece).transferTo(0, piece.sizeBytes(), sink);
       sink.flush();
     } catch (MillraceException e) {
       if (!(e.getCause() instanceof IOException)) {

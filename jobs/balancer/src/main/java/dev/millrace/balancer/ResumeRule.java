@@ -29,6 +29,6 @@ public interface ResumeRule {
 
   /// This is called when the node ends normally, unless [#refusal] was never called.
   ///
-  /// @param left the jobs that have not ended
-  default void stoppedNormally(Collection<JobId> left) {}
+  /// @param unfinished the jobs that have not ended
+  default void stoppedNormally(Collection<JobId> unfinished) {}
 }

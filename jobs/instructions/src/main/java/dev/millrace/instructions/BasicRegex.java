@@ -79,7 +79,7 @@ final class BasicRegex {
         case '[' -> bracket();
         case '.' -> atom("[^\\n]");
         case '*' -> {
-          if (isItself()) {
+          if (isLiteralOperator()) {
             literal('*');
           } else {
             repeat("*", 1);
@@ -137,7 +137,7 @@ final class BasicRegex {
     switch (c) {
       case '(' -> {
         literals.interrupt();
-        cost.open();
+        cost.openGroup();
         groupStarts[depth++] = out.length();
         out.append("(?:");
         atomStart = -1;
@@ -148,7 +148,7 @@ final class BasicRegex {
           throw new BadPatternException("unmatched ) or \\)");
         }
         literals.interrupt();
-        cost.close();
+        cost.closeGroup();
         out.append(')');
         atomStart = groupStarts[--depth];
         atBegin = false;
@@ -165,7 +165,7 @@ final class BasicRegex {
       }
       case '{' -> interval();
       case '+', '?' -> {
-        if (isItself()) {
+        if (isLiteralOperator()) {
           literal(c);
         } else {
           repeat(String.valueOf(c), 1);
@@ -197,7 +197,7 @@ final class BasicRegex {
   /// @throws BadPatternException when the operator follows an anchor inside the expression. `grep`
   ///   repeats the anchor when it selects lines, but treats the operator as an ordinary character
   ///   when it prints the match
-  private boolean isItself() throws BadPatternException {
+  private boolean isLiteralOperator() throws BadPatternException {
     if (atomStart < 0 && !atBegin) {
       throw new BadPatternException(
           "a repetition of an anchor, such as \\>*, has no clear meaning: put \\ before the *, or leave it out");
@@ -292,7 +292,7 @@ final class BasicRegex {
   private static final class LiteralRun {
     private final StringBuilder run = new StringBuilder();
     private String longest = "";
-    private boolean several;
+    private boolean hasAlternatives;
 
     void add(char c, int depth) {
       if (depth == 0) {
@@ -316,12 +316,12 @@ final class BasicRegex {
     }
 
     void alternative() {
-      several = true;
+      hasAlternatives = true;
     }
 
     Optional<String> longest() {
       interrupt();
-      return several || longest.isEmpty() ? Optional.empty() : Optional.of(longest);
+      return hasAlternatives || longest.isEmpty() ? Optional.empty() : Optional.of(longest);
     }
   }
 }

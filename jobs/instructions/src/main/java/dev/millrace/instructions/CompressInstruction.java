@@ -11,9 +11,9 @@ import java.util.List;
 /// its piece of the input independently, into Zstandard frames or a gzip member.
 public final class CompressInstruction implements Instruction {
   private static final int ZSTD_DEFAULT = 3;
-  private static final int ZSTD_MOST = 19;
+  private static final int ZSTD_MAX_LEVEL = 19;
   private static final int GZIP_DEFAULT = 6;
-  private static final int GZIP_MOST = 9;
+  private static final int GZIP_MAX_LEVEL = 9;
 
   private static final InstructionInfo INFO =
       new InstructionInfo(
@@ -23,7 +23,7 @@ public final class CompressInstruction implements Instruction {
           Option.number(
               "level",
               1,
-              ZSTD_MOST,
+              ZSTD_MAX_LEVEL,
               "A higher level is slower and gives a smaller file: 1 to 19 for zstd (default: 3), 1 to 9 for gzip (default: 6)"),
           Option.choice("format", List.of("zstd", "gzip"), "The output format").usual("zstd"));
 
@@ -42,7 +42,7 @@ public final class CompressInstruction implements Instruction {
     if (!gzip) {
       return new ZstdCall(level);
     }
-    if (level > GZIP_MOST) {
+    if (level > GZIP_MAX_LEVEL) {
       throw INFO.invalid(
           "--level " + level, "gzip has levels 1 to 9 only; lower it or omit --format gzip");
     }

@@ -66,7 +66,7 @@ final class CompressedSource {
 
   /// The next four bytes, little-endian, unsigned.
   long peek32() {
-    return ZstdHeader.number(buffer, from, Integer.BYTES);
+    return ZstdHeader.readLittleEndian(buffer, from, Integer.BYTES);
   }
 
   String peekHex() {
@@ -75,27 +75,27 @@ final class CompressedSource {
     return Text.hex(bytes);
   }
 
-  int read8(String part) {
+  int read8(String partName) {
     if (require(1) == 0) {
-      throw truncated(part);
+      throw truncated(partName);
     }
     return buffer[from++] & 0xff;
   }
 
-  int read16(String part) {
-    int low = read8(part);
-    return low | read8(part) << 8;
+  int read16(String partName) {
+    int low = read8(partName);
+    return low | read8(partName) << 8;
   }
 
-  long read32(String part) {
-    long low = read16(part);
-    return low | (long) read16(part) << 16;
+  long read32(String partName) {
+    long low = read16(partName);
+    return low | (long) read16(partName) << 16;
   }
 
-  void skip(long bytes, String part) {
+  void skip(long bytes, String partName) {
     for (long rest = bytes; rest > 0; ) {
       if (require(1) == 0) {
-        throw truncated(part);
+        throw truncated(partName);
       }
       int n = (int) Math.min(rest, available());
       from += n;
@@ -115,17 +115,17 @@ final class CompressedSource {
     }
   }
 
-  MillraceException truncated(String part) {
-    return bad("it ends in the middle of a " + part, "store the whole file again");
+  MillraceException truncated(String partName) {
+    return badInput("it ends in the middle of a " + partName, "store the whole file again");
   }
 
   MillraceException damaged(String why) {
-    return bad(
+    return badInput(
         "it is damaged at or before byte " + position() + " (" + why + ")",
         "restore an undamaged copy");
   }
 
-  MillraceException bad(String why, String remedy) {
+  MillraceException badInput(String why, String remedy) {
     String name = segment.label().isEmpty() ? "standard input" : segment.label();
     return new MillraceException(
         ErrorCode.BAD_INPUT, "decompress '" + Text.printable(name) + "': " + why + ": " + remedy);

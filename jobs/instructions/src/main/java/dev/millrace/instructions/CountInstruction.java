@@ -102,7 +102,7 @@ public final class CountInstruction implements Instruction {
         throws IOException {
       long[] lines = new long[inputs.size()];
       long[] words = new long[inputs.size()];
-      boolean[] open = new boolean[inputs.size()];
+      boolean[] endsInWord = new boolean[inputs.size()];
       for (TaskResult result : results) {
         ByteBuffer state = ByteBuffer.wrap(result.state().toArray());
         while (state.hasRemaining()) {
@@ -110,11 +110,11 @@ public final class CountInstruction implements Instruction {
           lines[input] += state.getLong();
           words[input] += state.getLong();
           int edges = state.get();
-          if (open[input] && (edges & WordScanner.BEGINS_VISIBLE) != 0) {
+          if (endsInWord[input] && (edges & WordScanner.BEGINS_VISIBLE) != 0) {
             words[input]--; // a word that spans two pieces was counted twice
           }
-          if ((edges & WordScanner.DECIDES) != 0) {
-            open[input] = (edges & WordScanner.ENDS_IN_WORD) != 0;
+          if ((edges & WordScanner.AFFECTS_WORDS) != 0) {
+            endsInWord[input] = (edges & WordScanner.ENDS_IN_WORD) != 0;
           }
         }
       }

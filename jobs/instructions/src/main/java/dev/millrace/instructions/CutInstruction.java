@@ -54,7 +54,7 @@ public final class CutInstruction implements Instruction {
   @Override
   public Call call(Options options) {
     Parts parts = new Parts();
-    options.given().forEach(parts::take);
+    options.given().forEach(parts::apply);
     return parts.call();
   }
 
@@ -63,12 +63,12 @@ public final class CutInstruction implements Instruction {
     private Optional<CutList> list = Optional.empty();
     private boolean fields;
     private Optional<Byte> delimiter = Optional.empty();
-    private Optional<Bytes> between = Optional.empty();
+    private Optional<Bytes> outputDelimiter = Optional.empty();
     private boolean delimitedOnly;
     private boolean complement;
     private byte lineEnd = '\n';
 
-    void take(Given option) {
+    void apply(Given option) {
       String value = option.value();
       switch (option.option().name()) {
         case "bytes", "characters", "fields" -> {
@@ -79,7 +79,7 @@ public final class CutInstruction implements Instruction {
           list = Optional.of(list(option.typed(), value));
         }
         case "delimiter" -> delimiter = Optional.of(delimiter(option.typed(), value));
-        case "output-delimiter" -> between = Optional.of(Bytes.copyOf(orNul(value)));
+        case "output-delimiter" -> outputDelimiter = Optional.of(Bytes.copyOf(bytesOrNul(value)));
         case "complement" -> complement = true;
         case "only-delimited" -> delimitedOnly = true;
         case "zero-terminated" -> lineEnd = 0;
@@ -99,7 +99,7 @@ public final class CutInstruction implements Instruction {
     }
 
     private byte delimiter(String option, String value) {
-      byte[] bytes = orNul(value);
+      byte[] bytes = bytesOrNul(value);
       if (bytes.length != 1) {
         throw INFO.invalid(option, "the delimiter must be one byte");
       }
@@ -107,7 +107,7 @@ public final class CutInstruction implements Instruction {
     }
 
     /// The delimiter for a value. An empty value means NUL.
-    private static byte[] orNul(String value) {
+    private static byte[] bytesOrNul(String value) {
       return value.isEmpty() ? new byte[1] : value.getBytes(UTF_8);
     }
 
@@ -118,10 +118,10 @@ public final class CutInstruction implements Instruction {
         if (delimiter.isPresent() || delimitedOnly) {
           throw INFO.invalid("options -d and -s", "they work only with -f");
         }
-        return new CutCall(new ByteCut(taken, between.orElse(Bytes.EMPTY), lineEnd));
+        return new CutCall(new ByteCut(taken, outputDelimiter.orElse(Bytes.EMPTY), lineEnd));
       }
       byte divider = delimiter.orElse((byte) '\t');
-      Bytes joined = between.orElse(Bytes.copyOf(new byte[] {divider}));
+      Bytes joined = outputDelimiter.orElse(Bytes.copyOf(new byte[] {divider}));
       return divider == lineEnd
           ? new LineFieldsCall(taken, joined, lineEnd, delimitedOnly)
           : new CutCall(new FieldCut(taken, divider, joined, lineEnd, delimitedOnly));
@@ -131,7 +131,7 @@ public final class CutInstruction implements Instruction {
   /// Selects and prints the requested bytes or fields of a line.
   private sealed interface LineSelector {
     /// @param end the end of the line, excluding its line feed
-    void take(byte[] bytes, int start, int end, OutputStream output) throws IOException;
+    void apply(byte[] bytes, int start, int end, OutputStream output) throws IOException;
 
     /// The byte at the end of each line.
     byte lineEnd();
@@ -140,7 +140,7 @@ public final class CutInstruction implements Instruction {
   /// @param between the separator of the ranges in the output
   private record ByteCut(CutList list, Bytes between, byte lineEnd) implements LineSelector {
     @Override
-    public void take(byte[] bytes, int start, int end, OutputStream output) throws IOException {
+    public void apply(byte[] bytes, int start, int end, OutputStream output) throws IOException {
       int length = end - start;
       boolean first = true;
       for (CutList.Range range : list.ranges()) {
@@ -163,7 +163,7 @@ public final class CutInstruction implements Instruction {
       CutList list, byte delimiter, Bytes between, byte lineEnd, boolean delimitedOnly)
       implements LineSelector {
     @Override
-    public void take(byte[] bytes, int start, int end, OutputStream output) throws IOException {
+    public void apply(byte[] bytes, int start, int end, OutputStream output) throws IOException {
       int fieldEnd = fieldEnd(bytes, start, end);
       if (fieldEnd == end) {
         if (!delimitedOnly) {
@@ -172,7 +172,7 @@ public final class CutInstruction implements Instruction {
         }
         return;
       }
-      byte[] joint = between.toArray();
+      byte[] separator = between.toArray();
       boolean first = true;
       long field = 1;
       int at = start;
@@ -184,7 +184,7 @@ public final class CutInstruction implements Instruction {
           int from = at;
           at = fieldEnd(bytes, at, end) + 1;
           if (!first) {
-            output.write(joint);
+            output.write(separator);
           }
           first = false;
           output.write(bytes, from, at - 1 - from);
@@ -219,7 +219,7 @@ public final class CutInstruction implements Instruction {
     }
 
     @Override
-    public boolean tellsOneInputFromSeveral() {
+    public boolean outputDependsOnInputCount() {
       return false;
     }
 
@@ -231,7 +231,7 @@ public final class CutInstruction implements Instruction {
     @Override
     public void line(byte[] bytes, int start, int end, Place place, OutputStream output)
         throws IOException {
-      selector.take(bytes, start, end, output);
+      selector.apply(bytes, start, end, output);
     }
   }
 }

@@ -22,7 +22,7 @@ record CutList(List<Range> ranges) {
   static final int MAX_RANGES = 50_000;
 
   /// The largest position that `cut` accepts, 2^64-2.
-  private static final BigInteger MOST = BigInteger.TWO.pow(64).subtract(BigInteger.TWO);
+  private static final BigInteger MAX_POSITION = BigInteger.TWO.pow(64).subtract(BigInteger.TWO);
 
   static final class BadListException extends Exception {
     private static final long serialVersionUID = 1;
@@ -40,21 +40,21 @@ record CutList(List<Range> ranges) {
     for (String element : list.split("[, \t]", -1)) {
       Matcher matcher = ELEMENT.matcher(element);
       if (!matcher.matches() || element.isEmpty() || element.equals("-")) {
-        throw none();
+        throw invalidList();
       }
       String low = matcher.group(1);
       String high = matcher.group(3);
       long first = low.isEmpty() ? 1 : number(low);
       long last = high == null ? first : high.isEmpty() ? Long.MAX_VALUE : number(high);
       if (first < 1 || last < first) {
-        throw none();
+        throw invalidList();
       }
       given.add(new Range(first, last));
     }
     return new CutList(merged(given));
   }
 
-  private static BadListException none() {
+  private static BadListException invalidList() {
     return new BadListException("not a list of positions from 1, such as 1,3-5,7-");
   }
 
@@ -62,7 +62,7 @@ record CutList(List<Range> ranges) {
   /// is that long.
   private static long number(String digits) throws BadListException {
     BigInteger number = new BigInteger(digits);
-    if (number.compareTo(MOST) > 0) {
+    if (number.compareTo(MAX_POSITION) > 0) {
       throw new BadListException("the position " + digits + " is too large");
     }
     return number.min(BigInteger.valueOf(Long.MAX_VALUE)).longValueExact();

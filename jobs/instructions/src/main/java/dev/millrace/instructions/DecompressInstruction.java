@@ -44,7 +44,7 @@ public final class DecompressInstruction implements Instruction, Unpacker {
   private record DecompressCall() implements Call {
 
     @Override
-    public boolean tellsOneInputFromSeveral() {
+    public boolean outputDependsOnInputCount() {
       return false;
     }
 

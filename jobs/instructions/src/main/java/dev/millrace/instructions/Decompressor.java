@@ -40,10 +40,10 @@ final class Decompressor implements Unpacker.Reader {
   /// The current frame or member.
   private Unpacker.Reader part = NOTHING;
 
-  private boolean any;
+  private boolean hasReadPart;
 
   Decompressor(PieceInput input, Segment segment, TaskContext context) {
-    Tools tools = context.kept(Tools.class, Tools::new);
+    Tools tools = context.cached(Tools.class, Tools::new);
     this.source = new CompressedSource(input, segment, tools.buffer);
     this.context = context;
     this.inflater = tools.inflater;
@@ -54,42 +54,42 @@ final class Decompressor implements Unpacker.Reader {
     while (true) {
       context.check();
       int n = part.read(target, offset, length);
-      if (n > 0 || (any && source.require(1) == 0)) {
+      if (n > 0 || (hasReadPart && source.require(1) == 0)) {
         return n;
       }
       part = nextPart();
-      any = true;
+      hasReadPart = true;
     }
   }
 
   private Unpacker.Reader nextPart() {
-    int there = source.require(Integer.BYTES);
-    long four = there < Integer.BYTES ? -1 : source.peek32();
-    if (four == ZSTD_MAGIC) {
-      return context.kept(ZstdFrames.class, ZstdFrames::new).open(source);
-    } else if ((four & SKIPPABLE_MASK) == SKIPPABLE_MAGIC) {
+    int availableBytes = source.require(Integer.BYTES);
+    long magic = availableBytes < Integer.BYTES ? -1 : source.peek32();
+    if (magic == ZSTD_MAGIC) {
+      return context.cached(ZstdFrames.class, ZstdFrames::new).open(source);
+    } else if ((magic & SKIPPABLE_MASK) == SKIPPABLE_MAGIC) {
       source.skip(Integer.BYTES, "skippable frame");
       source.skip(source.read32("skippable frame"), "skippable frame");
       return NOTHING;
-    } else if (four == OLDEST_MAGIC || (four >= LEGACY_MAGIC && four < ZSTD_MAGIC)) {
-      throw source.bad(
+    } else if (magic == OLDEST_MAGIC || (magic >= LEGACY_MAGIC && magic < ZSTD_MAGIC)) {
+      throw source.badInput(
           "it was made by zstd 0.1 to 0.7, which had other formats",
           "run --exec 'zstd -dc' --split whole with a zstd that still reads it, and compress it again");
-    } else if (there >= 2 && source.peek16() == GZIP_MAGIC) {
+    } else if (availableBytes >= 2 && source.peek16() == GZIP_MAGIC) {
       return new GzipMember(source, inflater);
     }
-    throw unknown(there == 0);
+    throw unknownFormatError(availableBytes == 0);
   }
 
-  private MillraceException unknown(boolean empty) {
-    if (any) {
-      return source.bad(
+  private MillraceException unknownFormatError(boolean empty) {
+    if (hasReadPart) {
+      return source.badInput(
           "what follows the compressed data, from byte %s on, is neither zstd nor gzip"
               .formatted(source.position()),
           "if these bytes do not belong to it, remove them with 'head -c %s'; otherwise store the file again"
               .formatted(source.position()));
     }
-    return source.bad(
+    return source.badInput(
         empty
             ? "it is empty"
             : "it is neither zstd nor gzip data (it begins with " + source.peekHex() + ")",

@@ -58,14 +58,14 @@ record DigestCall(String algorithm) implements SummaryCall {
   public void reduce(
       List<Combine.InputFile> inputs, List<TaskResult> results, OutputStream jobResult)
       throws IOException {
-    byte[] ofNothing = Digests.named(algorithm).digest();
+    byte[] emptyDigest = Digests.named(algorithm).digest();
     byte[][] digests = new byte[inputs.size()][];
-    Arrays.fill(digests, ofNothing); // for empty inputs
+    Arrays.fill(digests, emptyDigest); // for empty inputs
     for (TaskResult result : results) {
       ByteBuffer state = ByteBuffer.wrap(result.state().toArray());
       while (state.hasRemaining()) {
         int input = state.getInt();
-        digests[input] = new byte[ofNothing.length];
+        digests[input] = new byte[emptyDigest.length];
         state.get(digests[input]);
       }
     }

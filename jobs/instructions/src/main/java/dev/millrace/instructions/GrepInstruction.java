@@ -73,7 +73,7 @@ public final class GrepInstruction implements Instruction {
           };
     }
     List<String> patterns = options.texts("regexp");
-    String wanted = patterns.isEmpty() ? options.text("pattern") : String.join("\n", patterns);
+    String patternText = patterns.isEmpty() ? options.text("pattern") : String.join("\n", patterns);
     Printing printing =
         new Printing(
             options.has("invert-match"),
@@ -81,10 +81,10 @@ public final class GrepInstruction implements Instruction {
             options.has("line-number"),
             options.has("only-matching"));
     try {
-      return new GrepCall(LineSearch.of(wanted, fixed, options.has("ignore-case")), printing);
+      return new GrepCall(LineSearch.of(patternText, fixed, options.has("ignore-case")), printing);
     } catch (BadPatternException e) {
       throw INFO.invalid(
-          "pattern '" + Text.printable(wanted) + "'",
+          "pattern '" + Text.printable(patternText) + "'",
           e.getMessage() + "; -F searches for it as plain text");
     }
   }
@@ -119,7 +119,7 @@ public final class GrepInstruction implements Instruction {
     @Override
     public Bytes run(PieceInput input, OutputStream output, TaskContext context)
         throws IOException {
-      LineBuffer block = context.kept(LineBuffer.class, LineBuffer::new);
+      LineBuffer block = context.cached(LineBuffer.class, LineBuffer::new);
       LineMatcher matcher = new LineMatcher(search, block);
       ByteBuffer counts = ByteBuffer.allocate(input.segments().size() * SEGMENT_BYTES);
       for (Segment segment : input.segments()) {
@@ -148,7 +148,7 @@ public final class GrepInstruction implements Instruction {
       while (start < block.end()) {
         int match = matcher.next(start);
         if (options.invert) {
-          selected += printer.all(start, match);
+          selected += printer.selectAllLines(start, match);
           start = match < block.end() ? block.lineEnd(match) : match;
         } else if (match < block.end()) {
           selected++;
@@ -211,7 +211,7 @@ public final class GrepInstruction implements Instruction {
     /// lines.
     ///
     /// @return the number of lines
-    long all(int from, int to) throws IOException {
+    long selectAllLines(int from, int to) throws IOException {
       long count = 0;
       for (int start = from; start < to; ) {
         int end = block.lineEnd(start);

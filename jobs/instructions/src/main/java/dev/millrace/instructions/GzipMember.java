@@ -20,7 +20,7 @@ final class GzipMember implements Unpacker.Reader {
   private static final int COMMENT = 16;
   private static final int RESERVED = 0xe0;
 
-  private static final String PART = "gzip member";
+  private static final String DESCRIPTION = "gzip member";
 
   private final CompressedSource source;
   private final Inflater inflater;
@@ -37,15 +37,15 @@ final class GzipMember implements Unpacker.Reader {
   }
 
   @Override
-  public int read(byte[] plain, int offset, int most) {
+  public int read(byte[] plain, int offset, int maxBytes) {
     int n = 0;
     while (n == 0 && !inflater.finished()) {
       if (source.require(1) == 0) {
-        throw source.truncated(PART);
+        throw source.truncated(DESCRIPTION);
       }
       int given = source.available();
       inflater.setInput(source.buffer(), source.from(), given);
-      n = inflate(plain, offset, most);
+      n = inflate(plain, offset, maxBytes);
       source.advance(given - inflater.getRemaining());
       crc.update(plain, offset, n);
       length += n;
@@ -58,17 +58,17 @@ final class GzipMember implements Unpacker.Reader {
   }
 
   private void readTrailer() {
-    if (source.read32(PART) != crc.getValue()) {
+    if (source.read32(DESCRIPTION) != crc.getValue()) {
       throw source.damaged("the CRC-32 of a gzip member differs");
     }
-    if (source.read32(PART) != (length & 0xffffffffL)) {
+    if (source.read32(DESCRIPTION) != (length & 0xffffffffL)) {
       throw source.damaged("the length of a gzip member differs");
     }
   }
 
-  private int inflate(byte[] plain, int offset, int most) {
+  private int inflate(byte[] plain, int offset, int maxBytes) {
     try {
-      int n = inflater.inflate(plain, offset, most);
+      int n = inflater.inflate(plain, offset, maxBytes);
       if (inflater.needsDictionary()) {
         throw source.damaged("gzip data never needs a dictionary");
       }
@@ -101,7 +101,7 @@ final class GzipMember implements Unpacker.Reader {
     if ((flags & COMMENT) != 0) {
       skipText(source, crc);
     }
-    if ((flags & HEADER_CRC) != 0 && source.read16(PART) != (crc.getValue() & 0xffff)) {
+    if ((flags & HEADER_CRC) != 0 && source.read16(DESCRIPTION) != (crc.getValue() & 0xffff)) {
       throw source.damaged("the CRC of a gzip header differs");
     }
   }
@@ -113,7 +113,7 @@ final class GzipMember implements Unpacker.Reader {
   }
 
   private static int next(CompressedSource source, CRC32 crc) {
-    int b = source.read8(PART);
+    int b = source.read8(DESCRIPTION);
     crc.update(b);
     return b;
   }

@@ -18,7 +18,7 @@ import java.io.OutputStream;
 /// The built-in `head` program, which prints the beginning of each input. The output is the same as
 /// that of GNU `head`. It reads at most one buffer beyond what it prints.
 public final class HeadInstruction implements Instruction {
-  private static final int USUAL_LINES = 10;
+  private static final int DEFAULT_LINES = 10;
 
   private static final InstructionInfo INFO =
       new InstructionInfo(
@@ -27,7 +27,7 @@ public final class HeadInstruction implements Instruction {
           "head -n 20 mr://lab/nci",
           Option.text("lines", "COUNT", "The number of lines")
               .letter("n")
-              .usual(Integer.toString(USUAL_LINES)),
+              .usual(Integer.toString(DEFAULT_LINES)),
           Option.text(
                   "bytes",
                   "COUNT",
@@ -45,7 +45,7 @@ public final class HeadInstruction implements Instruction {
   /// If several counts are given, the last one wins.
   @Override
   public Call call(Options options) {
-    HeadCall call = new HeadCall(true, USUAL_LINES);
+    HeadCall call = new HeadCall(true, DEFAULT_LINES);
     for (Options.Given given : options.given()) {
       call = new HeadCall(given.option().name().equals("lines"), count(given));
     }
@@ -85,8 +85,8 @@ public final class HeadInstruction implements Instruction {
       long position = 0;
       long left = count;
       while (left > 0) {
-        int wanted = lines ? STEP_BYTES : (int) Math.min(left, buffer.length);
-        int read = input.read(segment, position, buffer, 0, wanted);
+        int readLength = lines ? STEP_BYTES : (int) Math.min(left, buffer.length);
+        int read = input.read(segment, position, buffer, 0, readLength);
         if (read == 0) {
           return;
         }

@@ -23,9 +23,9 @@ final class LineBuffer implements AutoCloseable {
   static final int LONGEST_LINE_BYTES = (int) (8 * ByteUnits.MIB);
 
   private static final int READ_BYTES = (int) ByteUnits.MIB;
-  private static final int USUAL_BYTES = READ_BYTES + (int) (64 * ByteUnits.KIB);
+  private static final int DEFAULT_BUFFER_BYTES = READ_BYTES + (int) (64 * ByteUnits.KIB);
 
-  private byte[] bytes = new byte[USUAL_BYTES];
+  private byte[] bytes = new byte[DEFAULT_BUFFER_BYTES];
   private @Nullable PieceInput input;
   private Optional<Segment> segment = Optional.empty();
   private long position;
@@ -45,14 +45,15 @@ final class LineBuffer implements AutoCloseable {
   /// Processes all lines of a segment.
   ///
   /// @param ending the byte at the end of each line
-  void forEach(PieceInput input, Segment segment, byte ending, LineUse use) throws IOException {
+  void forEach(PieceInput input, Segment segment, byte ending, LineUse consumer)
+      throws IOException {
     begin(input, segment);
     lineEnd = ending;
     while (next()) {
       long blockPosition = position - filled;
       for (int start = 0; start < end; ) {
         int next = lineEnd(start);
-        use.line(bytes, start, textEnd(next), blockPosition + start);
+        consumer.line(bytes, start, textEnd(next), blockPosition + start);
         start = next;
       }
     }
@@ -66,8 +67,8 @@ final class LineBuffer implements AutoCloseable {
     position = 0;
     end = 0;
     filled = 0;
-    if (bytes.length > USUAL_BYTES) {
-      bytes = new byte[USUAL_BYTES];
+    if (bytes.length > DEFAULT_BUFFER_BYTES) {
+      bytes = new byte[DEFAULT_BUFFER_BYTES];
     }
   }
 

@@ -19,7 +19,7 @@ record LineFieldsCall(CutList list, Bytes between, byte lineEnd, boolean delimit
     implements Call {
 
   @Override
-  public boolean tellsOneInputFromSeveral() {
+  public boolean outputDependsOnInputCount() {
     return false;
   }
 
@@ -30,7 +30,7 @@ record LineFieldsCall(CutList list, Bytes between, byte lineEnd, boolean delimit
 
   @Override
   public Bytes run(PieceInput input, OutputStream output, TaskContext context) throws IOException {
-    LineBuffer lines = context.kept(LineBuffer.class, LineBuffer::new);
+    LineBuffer lines = context.cached(LineBuffer.class, LineBuffer::new);
     for (Segment segment : input.segments()) {
       Fields fields = new Fields(segment, output);
       lines.forEach(input, segment, lineEnd, fields);
@@ -43,8 +43,8 @@ record LineFieldsCall(CutList list, Bytes between, byte lineEnd, boolean delimit
     private final Segment segment;
     private final OutputStream output;
     private long count;
-    private boolean any;
-    private boolean open;
+    private boolean wroteField;
+    private boolean lacksLineEnd;
 
     Fields(Segment segment, OutputStream output) {
       this.segment = segment;
@@ -54,26 +54,26 @@ record LineFieldsCall(CutList list, Bytes between, byte lineEnd, boolean delimit
     @Override
     public void line(byte[] bytes, int start, int end, long position) throws IOException {
       count++;
-      open = position + end - start == segment.lengthBytes();
-      boolean alone = count == 1 && position + end - start + 1 >= segment.lengthBytes();
-      boolean taken = (alone && open) ? !delimitedOnly : list.has(count);
+      lacksLineEnd = position + end - start == segment.lengthBytes();
+      boolean isOnlyLine = count == 1 && position + end - start + 1 >= segment.lengthBytes();
+      boolean taken = (isOnlyLine && lacksLineEnd) ? !delimitedOnly : list.has(count);
       if (taken) {
-        if (any) {
+        if (wroteField) {
           output.write(between.toArray());
         }
-        any = true;
+        wroteField = true;
         output.write(bytes, start, end - start);
       }
     }
 
     /// Whether `cut` looks for a delimiter before it writes the first field.
-    private boolean looks() {
+    private boolean looksAheadForDelimiter() {
       return delimitedOnly == list.has(1);
     }
 
     void end() throws IOException {
-      boolean single = count == 1 && (open || !looks());
-      if (count > 0 && (any || !(delimitedOnly && single))) {
+      boolean single = count == 1 && (lacksLineEnd || !looksAheadForDelimiter());
+      if (count > 0 && (wroteField || !(delimitedOnly && single))) {
         output.write(lineEnd);
       }
     }

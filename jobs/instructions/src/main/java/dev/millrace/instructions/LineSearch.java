@@ -28,23 +28,25 @@ record LineSearch(
     }
     StringBuilder regex = new StringBuilder();
     Optional<String> literal = Optional.empty();
-    boolean all = false;
-    boolean edges = false;
+    boolean isPlainText = false;
+    boolean hasWordBoundaries = false;
     long steps = 0;
-    String[] each = characters.split("\n", -1);
-    for (String one : each) {
+    String[] patternList = characters.split("\n", -1);
+    for (String one : patternList) {
       PatternCost.checkCharacters(one.length());
       Translation translation = BasicRegex.translate(one, ignoreCase);
       steps += 1 + translation.steps();
       PatternCost.checkSteps(steps);
       regex.append(regex.isEmpty() ? "(?:" : "|(?:").append(translation.regex()).append(')');
-      edges |= translation.wordEdges();
-      literal = each.length == 1 ? translation.literal() : Optional.empty();
-      all = fixed || !java.util.regex.Pattern.compile(SPECIAL).matcher(one).find();
+      hasWordBoundaries |= translation.wordEdges();
+      literal = patternList.length == 1 ? translation.literal() : Optional.empty();
+      isPlainText = fixed || !java.util.regex.Pattern.compile(SPECIAL).matcher(one).find();
     }
     PatternCost.checkEscapes(regex.chars().filter(c -> c == '\\').count());
     LinePattern pattern =
-        edges ? WordBoundaryPattern.of(regex.toString()) : Re2LinePattern.of(regex.toString());
-    return new LineSearch(ignoreCase, literal, all && literal.isPresent(), pattern);
+        hasWordBoundaries
+            ? WordBoundaryPattern.of(regex.toString())
+            : Re2LinePattern.of(regex.toString());
+    return new LineSearch(ignoreCase, literal, isPlainText && literal.isPresent(), pattern);
   }
 }

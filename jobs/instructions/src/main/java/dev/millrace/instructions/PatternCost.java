@@ -51,28 +51,28 @@ final class PatternCost {
   void atom() throws BadPatternException {
     before = before.and(last);
     last = Cost.ATOM;
-    check();
+    checkLimits();
   }
 
-  void open() throws BadPatternException {
+  void openGroup() throws BadPatternException {
     outer.push(before.and(last));
     before = Cost.NONE;
     last = Cost.NONE;
-    check();
+    checkLimits();
   }
 
-  void close() throws BadPatternException {
+  void closeGroup() throws BadPatternException {
     Cost group = before.and(last);
     before = outer.pop();
     last = new Cost(group.steps + 1, group.copies, group.depth + 1);
-    check();
+    checkLimits();
   }
 
   /// Repeats the last atom up to `times` times.
   void repeat(int times) throws BadPatternException {
     int copies = Math.max(1, times);
     last = new Cost(last.steps * copies + 1, last.copies * copies, last.depth + 1);
-    check();
+    checkLimits();
   }
 
   /// The steps of the whole pattern, after all groups are closed.
@@ -80,7 +80,7 @@ final class PatternCost {
     return before.steps + last.steps;
   }
 
-  private void check() throws BadPatternException {
+  private void checkLimits() throws BadPatternException {
     if (last.copies > MAX_REPEATS) {
       throw new BadPatternException(
           "nested repetitions make %s copies, more than the %s supported"

@@ -30,7 +30,7 @@ interface PerLineCall extends Call {
 
   @Override
   default Bytes run(PieceInput input, OutputStream output, TaskContext context) throws IOException {
-    LineBuffer lines = context.kept(LineBuffer.class, LineBuffer::new);
+    LineBuffer lines = context.cached(LineBuffer.class, LineBuffer::new);
     for (Segment segment : input.segments()) {
       lines.forEach(
           input,

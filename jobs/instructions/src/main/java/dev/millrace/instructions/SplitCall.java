@@ -59,7 +59,7 @@ record SplitCall(Mode mode, long count, SplitNames.Form names) implements Call {
     private final long size;
     private long start;
     private int filled;
-    private long counted;
+    private long progressBytes;
 
     Window(PieceInput input, Segment segment, byte[] bytes) {
       this.input = input;
@@ -75,7 +75,7 @@ record SplitCall(Mode mode, long count, SplitNames.Form names) implements Call {
     /// @return `to`
     long write(long from, long to, OutputStream output) throws IOException {
       for (long at = from; at < to; ) {
-        hold(at, at + 1);
+        ensureBuffered(at, at + 1);
         int n = (int) (Math.min(to, start + filled) - at);
         output.write(bytes, (int) (at - start), n);
         at += n;
@@ -87,7 +87,7 @@ record SplitCall(Mode mode, long count, SplitNames.Form names) implements Call {
     long writeLines(long from, long lines, OutputStream output) throws IOException {
       long at = from;
       for (long left = lines; left > 0 && at < size; ) {
-        hold(at, at + 1);
+        ensureBuffered(at, at + 1);
         int begin = (int) (at - start);
         int end = begin;
         while (end < filled && left > 0) {
@@ -107,7 +107,7 @@ record SplitCall(Mode mode, long count, SplitNames.Form names) implements Call {
       }
       for (long to = from + length; to > from; ) {
         long begin = Math.max(from, to - bytes.length);
-        hold(begin, to);
+        ensureBuffered(begin, to);
         for (int i = (int) (to - start); i > (int) (begin - start); i--) {
           if (bytes[i - 1] == '\n') {
             return start + i;
@@ -120,7 +120,7 @@ record SplitCall(Mode mode, long count, SplitNames.Form names) implements Call {
 
     /// Ensures that the given range is buffered, reading ahead into the rest of the buffer where
     /// possible.
-    private void hold(long from, long to) {
+    private void ensureBuffered(long from, long to) {
       if (from >= start && to <= start + filled) {
         return;
       }
@@ -133,12 +133,12 @@ record SplitCall(Mode mode, long count, SplitNames.Form names) implements Call {
 
     /// Reads bytes, and counts each byte of the input only once as progress.
     private int read(long at, int offset, int length) {
-      if (at < counted) {
-        int again = (int) Math.min(length, counted - at);
+      if (at < progressBytes) {
+        int again = (int) Math.min(length, progressBytes - at);
         return input.readInput(segment, segment.offset() + at, bytes, offset, again);
       }
       int n = input.read(segment, at, bytes, offset, length);
-      counted = at + n;
+      progressBytes = at + n;
       return n;
     }
   }

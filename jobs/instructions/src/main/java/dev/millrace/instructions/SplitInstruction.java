@@ -34,7 +34,7 @@ public final class SplitInstruction implements Instruction {
               Option.text("additional-suffix", "TEXT", "Text to append to every file name"),
               Option.text("prefix", "TEXT", "The file name prefix").usual("x")));
 
-  private static final long USUAL_LINES = 1000;
+  private static final long DEFAULT_LINES = 1000;
 
   /// The longest suffix. It allows far more names than a job can have.
   private static final int LONGEST_SUFFIX = 255;
@@ -47,21 +47,21 @@ public final class SplitInstruction implements Instruction {
   @Override
   public Call call(Options options) {
     Parts parts = new Parts();
-    options.given().forEach(parts::take);
+    options.given().forEach(parts::apply);
     return parts.call();
   }
 
   /// Collects the options as they are parsed, and builds the call.
   private static final class Parts {
-    private boolean cut;
+    private boolean modeChosen;
     private Mode mode = Mode.LINES;
-    private long count = USUAL_LINES;
+    private long count = DEFAULT_LINES;
     private int length;
     private boolean digits;
     private String additional = "";
     private String prefix = "x";
 
-    void take(Given option) {
+    void apply(Given option) {
       String value = option.value();
       switch (option.option().name()) {
         case "numeric-suffixes" -> digits = true;
@@ -75,7 +75,7 @@ public final class SplitInstruction implements Instruction {
     }
 
     private void by(Mode chosen, String option, String value) {
-      if (cut) {
+      if (modeChosen) {
         throw INFO.invalid("option " + option, "cannot split in more than one way");
       }
       OptionalLong size =
@@ -87,7 +87,7 @@ public final class SplitInstruction implements Instruction {
             option + " '" + Text.printable(value) + "'",
             chosen == Mode.LINES ? "not a number of lines" : "not a size such as 100M or 64KB");
       }
-      cut = true;
+      modeChosen = true;
       mode = chosen;
       count = size.getAsLong();
     }

@@ -9,7 +9,7 @@ import dev.millrace.base.MillraceException;
 /// normal suffix, but marks one that is two characters longer. For example, `xyz` is followed by
 /// `xzaaa`, and `xzyzz` by `xzzaaaa`. This keeps the names in sorted order.
 final class SplitNames {
-  private static final int USUAL_LENGTH = 2;
+  private static final int DEFAULT_SUFFIX_LENGTH = 2;
 
   /// The format of the file names.
   ///
@@ -28,7 +28,7 @@ final class SplitNames {
     this.form = form;
     this.letters = form.digits() ? "0123456789" : "abcdefghijklmnopqrstuvwxyz";
     this.base = new StringBuilder(form.prefix());
-    this.suffix = new int[form.length() == 0 ? USUAL_LENGTH : form.length()];
+    this.suffix = new int[form.length() == 0 ? DEFAULT_SUFFIX_LENGTH : form.length()];
   }
 
   /// The next name.

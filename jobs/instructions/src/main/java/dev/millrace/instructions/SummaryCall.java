@@ -21,7 +21,7 @@ interface SummaryCall extends Call {
   }
 
   @Override
-  default boolean tellsOneInputFromSeveral() {
+  default boolean outputDependsOnInputCount() {
     return false;
   }
 }

@@ -59,8 +59,8 @@ public final class UniqInstruction implements Instruction {
         (byte) (options.has("zero-terminated") ? 0 : '\n'));
   }
 
-  private static int number(Options options, String name, int usual) {
-    return options.has(name) ? options.number(name) : usual;
+  private static int number(Options options, String name, int defaultValue) {
+    return options.has(name) ? options.number(name) : defaultValue;
   }
 
   /// Selects which lines are printed.
@@ -73,18 +73,18 @@ public final class UniqInstruction implements Instruction {
 
   /// The part of a line that is compared.
   private record Key(int skippedFields, int skippedBytes, int mostBytes, boolean anyCase) {
-    boolean equal(byte[] kept, byte[] bytes, int start, int end) {
-      int left = start(kept, 0, kept.length);
+    boolean equal(byte[] previousLine, byte[] bytes, int start, int end) {
+      int left = start(previousLine, 0, previousLine.length);
       int right = start(bytes, start, end);
-      int length = Math.min(mostBytes, kept.length - left);
+      int length = Math.min(mostBytes, previousLine.length - left);
       if (length != Math.min(mostBytes, end - right)) {
         return false;
       }
       if (!anyCase) {
-        return Arrays.equals(kept, left, left + length, bytes, right, right + length);
+        return Arrays.equals(previousLine, left, left + length, bytes, right, right + length);
       }
       for (int i = 0; i < length; i++) {
-        if (upper(kept[left + i]) != upper(bytes[right + i])) {
+        if (upper(previousLine[left + i]) != upper(bytes[right + i])) {
           return false;
         }
       }
@@ -123,7 +123,7 @@ public final class UniqInstruction implements Instruction {
     @Override
     public Bytes run(PieceInput input, OutputStream output, TaskContext context)
         throws IOException {
-      LineBuffer lines = context.kept(LineBuffer.class, LineBuffer::new);
+      LineBuffer lines = context.cached(LineBuffer.class, LineBuffer::new);
       for (Segment segment : input.segments()) {
         Run run = new Run(this, output);
         lines.forEach(

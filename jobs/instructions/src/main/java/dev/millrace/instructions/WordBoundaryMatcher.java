@@ -22,7 +22,7 @@ import java.util.Map;
 /// is discarded when it uses too much memory. To locate the matches within a line, the NFA is
 /// simulated directly: each state carries its start offset, and earlier starts are followed first.
 final class WordBoundaryMatcher implements LinePattern.Finder {
-  private static final int MAX_SETS = 4_000;
+  private static final int MAX_DFA_STATES = 4_000;
   private static final int MAX_MEMBERS = 1_000_000;
   private static final int UNKNOWN = -1;
   private static final int MATCHES = -2;
@@ -46,11 +46,11 @@ final class WordBoundaryMatcher implements LinePattern.Finder {
 
   private final List<State> states;
   private final int begin;
-  private final byte[] kinds;
+  private final byte[] byteClasses;
   private final int lineEnd; // the byte class that stands for the end of a line
 
-  private final Map<DfaState, Integer> numbers = new HashMap<>();
-  private final List<DfaState> sets = new ArrayList<>();
+  private final Map<DfaState, Integer> dfaStateIds = new HashMap<>();
+  private final List<DfaState> dfaStates = new ArrayList<>();
   private final List<int[]> next = new ArrayList<>();
   private int members;
 
@@ -61,17 +61,17 @@ final class WordBoundaryMatcher implements LinePattern.Finder {
   private int pendingCount;
 
   // Working state for locating matches within a line.
-  private Targets now = new Targets();
-  private Targets then = new Targets();
-  private int partFrom;
-  private int partTo;
+  private Targets currentTargets = new Targets();
+  private Targets nextTargets = new Targets();
+  private int matchStart;
+  private int matchEnd;
 
-  WordBoundaryMatcher(List<State> states, int begin, byte[] kinds) {
+  WordBoundaryMatcher(List<State> states, int begin, byte[] byteClasses) {
     this.states = states;
     this.begin = begin;
-    this.kinds = kinds;
+    this.byteClasses = byteClasses;
     int most = 0;
-    for (byte kind : kinds) {
+    for (byte kind : byteClasses) {
       most = Math.max(most, kind & 0xff);
     }
     this.lineEnd = most + 1;
@@ -81,9 +81,9 @@ final class WordBoundaryMatcher implements LinePattern.Finder {
 
   @Override
   public boolean matches(byte[] bytes, int start, int end) {
-    int set = number(new DfaState(new int[0], Side.NOTHING));
+    int set = dfaStateId(new DfaState(new int[0], Side.NOTHING));
     for (int i = start; i < end; i++) {
-      int to = next.get(set)[kinds[bytes[i] & 0xff] & 0xff];
+      int to = next.get(set)[byteClasses[bytes[i] & 0xff] & 0xff];
       if (to == UNKNOWN) {
         to = step(set, bytes[i]);
       }
@@ -94,7 +94,7 @@ final class WordBoundaryMatcher implements LinePattern.Finder {
     }
     int to = next.get(set)[lineEnd];
     if (to == UNKNOWN) {
-      boolean found = follow(sets.get(set), Side.NOTHING, new Targets());
+      boolean found = follow(dfaStates.get(set), Side.NOTHING, new Targets());
       to = found ? MATCHES : set;
       next.get(set)[lineEnd] = to;
     }
@@ -104,37 +104,37 @@ final class WordBoundaryMatcher implements LinePattern.Finder {
   /// Returns the DFA state after the byte `b`, or [#MATCHES] if a match ends just before that byte.
   private int step(int set, byte b) {
     Targets targets = new Targets();
-    targets.on = b & 0xff;
+    targets.inputByte = b & 0xff;
     Side side = Side.of(b);
-    if (follow(sets.get(set), side, targets)) {
-      next.get(set)[kinds[b & 0xff] & 0xff] = MATCHES;
+    if (follow(dfaStates.get(set), side, targets)) {
+      next.get(set)[byteClasses[b & 0xff] & 0xff] = MATCHES;
       return MATCHES;
     }
     DfaState dfaState = new DfaState(targets.distinct(), side);
-    if (sets.size() >= MAX_SETS || members + dfaState.members.length > MAX_MEMBERS) {
-      numbers.clear();
-      sets.clear();
+    if (dfaStates.size() >= MAX_DFA_STATES || members + dfaState.members.length > MAX_MEMBERS) {
+      dfaStateIds.clear();
+      dfaStates.clear();
       next.clear();
       members = 0;
-      return number(dfaState);
+      return dfaStateId(dfaState);
     }
-    int to = number(dfaState);
-    next.get(set)[kinds[b & 0xff] & 0xff] = to;
+    int to = dfaStateId(dfaState);
+    next.get(set)[byteClasses[b & 0xff] & 0xff] = to;
     return to;
   }
 
-  private int number(DfaState dfaState) {
-    Integer known = numbers.get(dfaState);
+  private int dfaStateId(DfaState dfaState) {
+    Integer known = dfaStateIds.get(dfaState);
     if (known != null) {
       return known;
     }
     int[] unknown = new int[lineEnd + 1];
     Arrays.fill(unknown, UNKNOWN);
-    sets.add(dfaState);
+    dfaStates.add(dfaState);
     next.add(unknown);
     members += dfaState.members.length;
-    numbers.put(dfaState, sets.size() - 1);
-    return sets.size() - 1;
+    dfaStateIds.put(dfaState, dfaStates.size() - 1);
+    return dfaStates.size() - 1;
   }
 
   /// Follows the empty transitions from every NFA state in `dfaState`, and from the start state,
@@ -171,7 +171,7 @@ final class WordBoundaryMatcher implements LinePattern.Finder {
           }
         }
         case State.Step step -> {
-          if (targets.on >= 0 && step.set().get(targets.on)) {
+          if (targets.inputByte >= 0 && step.set().get(targets.inputByte)) {
             targets.add(step.next());
           }
         }
@@ -190,7 +190,7 @@ final class WordBoundaryMatcher implements LinePattern.Finder {
   /// Collects the NFA states reached by consuming one byte, each with the offset at which its match
   /// began.
   private static final class Targets {
-    private int on = -1;
+    private int inputByte = -1;
     private int[] states = new int[8];
     private int[] begins = new int[8];
     private int begin;
@@ -214,11 +214,11 @@ final class WordBoundaryMatcher implements LinePattern.Finder {
   public void parts(byte[] bytes, int start, int end, LinePattern.PartUse use) throws IOException {
     int from = start;
     while (from <= end && findFirst(bytes, start, end, from)) {
-      if (partTo > partFrom) {
-        use.part(partFrom, partTo);
-        from = partTo;
+      if (matchEnd > matchStart) {
+        use.part(matchStart, matchEnd);
+        from = matchEnd;
       } else {
-        from = partTo + 1;
+        from = matchEnd + 1;
       }
     }
   }
@@ -226,35 +226,37 @@ final class WordBoundaryMatcher implements LinePattern.Finder {
   /// Finds the leftmost match at or after `from`, choosing the longest if several start at the same
   /// offset.
   private boolean findFirst(byte[] bytes, int start, int end, int from) {
-    partFrom = -1;
-    now.count = 0;
+    matchStart = -1;
+    currentTargets.count = 0;
     for (int at = from; at <= end; at++) {
       Side before = at == start ? Side.NOTHING : Side.of(bytes[at - 1]);
       Side side = at == end ? Side.NOTHING : Side.of(bytes[at]);
-      then.count = 0;
-      then.on = at == end ? -1 : bytes[at] & 0xff;
+      nextTargets.count = 0;
+      nextTargets.inputByte = at == end ? -1 : bytes[at] & 0xff;
       round++;
       // Follow states in order of their start offsets, so that the earliest match claims any state
       // that several matches reach.
-      for (int i = 0; i < now.count && (partFrom < 0 || now.begins[i] <= partFrom); i++) {
-        then.begin = now.begins[i];
-        if (follow(now.states[i], before, side, then)) {
-          partFrom = now.begins[i];
-          partTo = at;
+      for (int i = 0;
+          i < currentTargets.count && (matchStart < 0 || currentTargets.begins[i] <= matchStart);
+          i++) {
+        nextTargets.begin = currentTargets.begins[i];
+        if (follow(currentTargets.states[i], before, side, nextTargets)) {
+          matchStart = currentTargets.begins[i];
+          matchEnd = at;
         }
       }
-      then.begin = at;
-      if (partFrom < 0 && follow(begin, before, side, then)) {
-        partFrom = at;
-        partTo = at;
+      nextTargets.begin = at;
+      if (matchStart < 0 && follow(begin, before, side, nextTargets)) {
+        matchStart = at;
+        matchEnd = at;
       }
-      if (partFrom >= 0 && then.count == 0) {
+      if (matchStart >= 0 && nextTargets.count == 0) {
         break;
       }
-      Targets free = now;
-      now = then;
-      then = free;
+      Targets free = currentTargets;
+      currentTargets = nextTargets;
+      nextTargets = free;
     }
-    return partFrom >= 0;
+    return matchStart >= 0;
   }
 }

@@ -14,7 +14,7 @@ final class WordBoundaryParser {
   private static final int HEX = 16;
 
   /// The maximum nesting depth of groups, which also bounds the parser's recursion.
-  private static final int DEEPEST = 500;
+  private static final int MAX_DEPTH = 500;
 
   private final String regex;
   private int at;
@@ -29,11 +29,11 @@ final class WordBoundaryParser {
   }
 
   private RegexNode choice() throws BadPatternException {
-    if (depth++ == DEEPEST) {
-      throw new BadPatternException("more than " + DEEPEST + " groups within groups");
+    if (depth++ == MAX_DEPTH) {
+      throw new BadPatternException("more than " + MAX_DEPTH + " groups within groups");
     }
     List<RegexNode> parts = new ArrayList<>(List.of(sequence()));
-    while (take("|")) {
+    while (consume("|")) {
       parts.add(sequence());
     }
     depth--;
@@ -43,7 +43,7 @@ final class WordBoundaryParser {
   private RegexNode sequence() throws BadPatternException {
     List<RegexNode> parts = new ArrayList<>();
     while (at < regex.length() && regex.charAt(at) != '|' && regex.charAt(at) != ')') {
-      RegexNode part = one();
+      RegexNode part = atom();
       int read;
       do {
         read = at;
@@ -54,17 +54,17 @@ final class WordBoundaryParser {
     return parts.size() == 1 ? parts.getFirst() : new RegexNode.Sequence(parts);
   }
 
-  private RegexNode one() throws BadPatternException {
-    if (take("(?:")) {
+  private RegexNode atom() throws BadPatternException {
+    if (consume("(?:")) {
       RegexNode group = choice();
-      take(")");
+      consume(")");
       return group;
     }
-    if (take("[")) {
+    if (consume("[")) {
       return set();
     }
     for (At place : At.values()) {
-      if (take(written(place))) {
+      if (consume(syntaxOf(place))) {
         return new RegexNode.Place(place);
       }
     }
@@ -73,7 +73,7 @@ final class WordBoundaryParser {
     return new RegexNode.Bytes(one);
   }
 
-  private static String written(At place) {
+  private static String syntaxOf(At place) {
     return switch (place) {
       case LINE_BEGIN -> "\\A";
       case LINE_END -> "\\z";
@@ -85,16 +85,16 @@ final class WordBoundaryParser {
   }
 
   private RegexNode repeated(RegexNode part) {
-    if (take("*")) {
+    if (consume("*")) {
       return new RegexNode.Repeat(part, 0, RegexNode.Repeat.ANY);
     }
-    if (take("+")) {
+    if (consume("+")) {
       return new RegexNode.Repeat(part, 1, RegexNode.Repeat.ANY);
     }
-    if (take("?")) {
+    if (consume("?")) {
       return new RegexNode.Repeat(part, 0, 1);
     }
-    if (take("{")) {
+    if (consume("{")) {
       int close = regex.indexOf('}', at);
       String[] bounds = regex.substring(at, close).split(",", -1);
       at = close + 1;
@@ -107,11 +107,11 @@ final class WordBoundaryParser {
   }
 
   private RegexNode set() {
-    boolean complement = take("^");
+    boolean complement = consume("^");
     BitSet set = new BitSet(BYTES);
-    while (!take("]")) {
+    while (!consume("]")) {
       int low = character();
-      int high = take("-") ? character() : low;
+      int high = consume("-") ? character() : low;
       set.set(low, Math.min(high, BYTES - 1) + 1);
     }
     if (complement) {
@@ -141,7 +141,7 @@ final class WordBoundaryParser {
     };
   }
 
-  private boolean take(String text) {
+  private boolean consume(String text) {
     boolean there = regex.startsWith(text, at);
     at += there ? text.length() : 0;
     return there;

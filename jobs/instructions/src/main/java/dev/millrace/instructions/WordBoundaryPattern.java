@@ -31,12 +31,12 @@ final class WordBoundaryPattern implements LinePattern {
   }
 
   private final List<State> states;
-  private final int begin;
+  private final int startState;
   private final byte[] kinds;
 
-  private WordBoundaryPattern(List<State> states, int begin) {
+  private WordBoundaryPattern(List<State> states, int startState) {
     this.states = states;
-    this.begin = begin;
+    this.startState = startState;
     this.kinds = kinds(states);
   }
 
@@ -44,13 +44,13 @@ final class WordBoundaryPattern implements LinePattern {
   static WordBoundaryPattern of(String regex) throws BadPatternException {
     Compiler compiler = new Compiler();
     int found = compiler.add(new State.Found());
-    int begin = compiler.compile(WordBoundaryParser.parse(regex), found);
-    return new WordBoundaryPattern(List.copyOf(compiler.states), begin);
+    int startState = compiler.compile(WordBoundaryParser.parse(regex), found);
+    return new WordBoundaryPattern(List.copyOf(compiler.states), startState);
   }
 
   @Override
   public Finder finder() {
-    return new WordBoundaryMatcher(states, begin, kinds);
+    return new WordBoundaryMatcher(states, startState, kinds);
   }
 
   /// Assigns each byte an equivalence class ("kind"), numbered from 0. Bytes that no state
@@ -112,36 +112,36 @@ final class WordBoundaryPattern implements LinePattern {
         case RegexNode.Bytes bytes -> add(new State.Step(bytes.set(), next));
         case RegexNode.Place place -> add(new State.Pass(place.at(), next));
         case RegexNode.Sequence sequence -> {
-          int begin = next;
+          int startState = next;
           for (RegexNode part : sequence.parts().reversed()) {
-            begin = compile(part, begin);
+            startState = compile(part, startState);
           }
-          yield begin;
+          yield startState;
         }
         case RegexNode.Choice choice -> {
-          int begin = compile(choice.parts().getLast(), next);
+          int startState = compile(choice.parts().getLast(), next);
           for (RegexNode part : choice.parts().reversed().subList(1, choice.parts().size())) {
-            begin = add(new State.Fork(compile(part, next), begin));
+            startState = add(new State.Fork(compile(part, next), startState));
           }
-          yield begin;
+          yield startState;
         }
         case RegexNode.Repeat repeat -> repeat(repeat, next);
       };
     }
 
     private int repeat(RegexNode.Repeat repeat, int next) throws BadPatternException {
-      int begin = next;
+      int startState = next;
       if (repeat.most() == RegexNode.Repeat.ANY) {
-        begin = add(new State.Fork(next, next));
-        states.set(begin, new State.Fork(compile(repeat.part(), begin), next));
+        startState = add(new State.Fork(next, next));
+        states.set(startState, new State.Fork(compile(repeat.part(), startState), next));
       }
       for (int i = repeat.least(); i < repeat.most(); i++) {
-        begin = add(new State.Fork(compile(repeat.part(), begin), next));
+        startState = add(new State.Fork(compile(repeat.part(), startState), next));
       }
       for (int i = 0; i < repeat.least(); i++) {
-        begin = compile(repeat.part(), begin);
+        startState = compile(repeat.part(), startState);
       }
-      return begin;
+      return startState;
     }
   }
 }

@@ -24,7 +24,7 @@ final class WordScanner {
 
   /// An edge flag: the sequence contains a visible or white-space byte. Otherwise it has no effect
   /// on the word count.
-  static final int DECIDES = 4;
+  static final int AFFECTS_WORDS = 4;
 
   // The algorithm processes eight bytes at a time in one long, without a branch. Each class of
   // bytes is a mask with the top bit of each byte that belongs to it. `b + (128 - n)` has its top
@@ -37,8 +37,8 @@ final class WordScanner {
   private static final VarHandle LONGS =
       MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
   private static final long ONES = 0x0101010101010101L;
-  private static final long TOPS = 0x8080808080808080L;
-  private static final long LOWS = 0x7f7f7f7f7f7f7f7fL;
+  private static final long HIGH_BITS = 0x8080808080808080L;
+  private static final long LOW_BITS = 0x7f7f7f7f7f7f7f7fL;
   private static final long LINE_FEEDS = ONES * '\n';
   private static final long FROM_9 = ONES * (128 - 9);
   private static final long FROM_14 = ONES * (128 - 14);
@@ -48,8 +48,8 @@ final class WordScanner {
 
   private long lines;
   private long words;
-  private long open; // 1 when a word is open, else 0
-  private int begin; // BEGINS_VISIBLE and DECIDES, if they are already known
+  private long inWord; // 1 when a word is open, else 0
+  private int startFlags; // BEGINS_VISIBLE and DECIDES, if they are already known
 
   long lines() {
     return lines;
@@ -62,38 +62,38 @@ final class WordScanner {
   }
 
   int edges() {
-    return begin | (open != 0 ? ENDS_IN_WORD : 0);
+    return startFlags | (inWord != 0 ? ENDS_IN_WORD : 0);
   }
 
   void reset() {
     lines = 0;
     words = 0;
-    open = 0;
-    begin = 0;
+    inWord = 0;
+    startFlags = 0;
   }
 
   /// Counts line feeds and words.
   void scan(byte[] bytes, int length) {
-    if (begin == 0) {
-      lookAtBegin(bytes, length);
+    if (startFlags == 0) {
+      findStartFlags(bytes, length);
     }
     long lineCount = 0;
     long wordCount = 0;
-    long carry = open;
+    long carry = inWord;
     int i = 0;
     for (; i <= length - Long.BYTES; i += Long.BYTES) {
       long eight = (long) LONGS.get(bytes, i);
-      long ascii = ~eight & TOPS;
-      long low = eight & LOWS;
+      long ascii = ~eight & HIGH_BITS;
+      long low = eight & LOW_BITS;
       long from33 = low + FROM_33;
       long space = (((low + FROM_9) & ~(low + FROM_14)) | ((low + FROM_32) & ~from33)) & ascii;
       long visible = from33 & ~(low + FROM_127) & ascii;
-      long passes = TOPS & ~space;
-      long a = passes | LOWS;
+      long passes = HIGH_BITS & ~space;
+      long a = passes | LOW_BITS;
       long before = (a + visible + carry) ^ a ^ visible;
       wordCount += Long.bitCount(visible & ~before);
       carry = (visible | (passes & before)) >>> 63;
-      lineCount += Long.bitCount(~(((eight ^ LINE_FEEDS) & LOWS) + LOWS) & ascii);
+      lineCount += Long.bitCount(~(((eight ^ LINE_FEEDS) & LOW_BITS) + LOW_BITS) & ascii);
     }
     for (; i < length; i++) {
       int b = bytes[i];
@@ -107,7 +107,7 @@ final class WordScanner {
     }
     lines += lineCount;
     words += wordCount;
-    open = carry;
+    inWord = carry;
   }
 
   /// Counts line feeds only.
@@ -116,7 +116,7 @@ final class WordScanner {
     int i = 0;
     for (; i <= length - Long.BYTES; i += Long.BYTES) {
       long eight = (long) LONGS.get(bytes, i);
-      count += Long.bitCount(~(((eight ^ LINE_FEEDS) & LOWS) + LOWS) & ~eight & TOPS);
+      count += Long.bitCount(~(((eight ^ LINE_FEEDS) & LOW_BITS) + LOW_BITS) & ~eight & HIGH_BITS);
     }
     for (; i < length; i++) {
       count += bytes[i] == '\n' ? 1 : 0;
@@ -124,15 +124,15 @@ final class WordScanner {
     lines += count;
   }
 
-  private void lookAtBegin(byte[] bytes, int length) {
+  private void findStartFlags(byte[] bytes, int length) {
     for (int i = 0; i < length; i++) {
       int b = bytes[i];
       if (b > ' ' && b < 127) {
-        begin = DECIDES | BEGINS_VISIBLE;
+        startFlags = AFFECTS_WORDS | BEGINS_VISIBLE;
         return;
       }
       if (b == ' ' || (b >= '\t' && b <= '\r')) {
-        begin = DECIDES;
+        startFlags = AFFECTS_WORDS;
         return;
       }
     }

@@ -19,7 +19,7 @@ import java.util.Optional;
 /// took 57% of the time at level 3. At the slow levels, a single call has no advantage, so
 /// streaming is used: it allows longer frames, which compress better, and can be cancelled sooner.
 record ZstdCall(int level) implements Call {
-  private static final int FAST_LEVELS = 9;
+  private static final int MAX_FAST_LEVEL = 9;
 
   /// The minimum piece size, which is also how much `zstd -T` gives each thread. Smaller frames
   /// compress less and take more time.
@@ -38,9 +38,9 @@ record ZstdCall(int level) implements Call {
   @Override
   public Bytes run(PieceInput input, OutputStream output, TaskContext context) throws IOException {
     FrameSink frames =
-        level <= FAST_LEVELS
-            ? context.kept(ZstdFrameAtOnce.class, ZstdFrameAtOnce::new)
-            : context.kept(ZstdFrameByStream.class, ZstdFrameByStream::new);
+        level <= MAX_FAST_LEVEL
+            ? context.cached(ZstdFrameAtOnce.class, ZstdFrameAtOnce::new)
+            : context.cached(ZstdFrameByStream.class, ZstdFrameByStream::new);
     long frameBytes = frames.longestBytes();
     long pieceLeft = input.sizeBytes();
     long frameLeft = Math.min(frameBytes, pieceLeft);

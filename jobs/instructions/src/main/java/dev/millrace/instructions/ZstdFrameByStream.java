@@ -59,9 +59,9 @@ final class ZstdFrameByStream implements ZstdCall.FrameSink {
     }
   }
 
-  private void drain(OutputStream output, TaskContext task, int least) throws IOException {
+  private void drain(OutputStream output, TaskContext task, int minBytes) throws IOException {
     task.check();
-    if (target.position() >= least) {
+    if (target.position() >= minBytes) {
       target.flip();
       int n = target.remaining();
       target.get(compressed, 0, n);

@@ -39,14 +39,14 @@ final class ZstdFrames implements AutoCloseable {
 
     @Override
     public int read(byte[] plain, int offset, int length) {
-      int made = 0;
-      while (made == 0 && !ended) {
-        made = step(Math.min(length, STEP_BYTES));
+      int produced = 0;
+      while (produced == 0 && !ended) {
+        produced = step(Math.min(length, STEP_BYTES));
       }
-      if (made > 0) {
-        target.get(0, plain, offset, made);
+      if (produced > 0) {
+        target.get(0, plain, offset, produced);
       }
-      return made;
+      return produced;
     }
 
     private int step(int length) {
@@ -77,7 +77,7 @@ final class ZstdFrames implements AutoCloseable {
     // The library returns codes with either sign.
     long code = Math.abs(e.getErrorCode());
     if (code == Zstd.errFrameParameterWindowTooLarge()) {
-      return from.bad(
+      return from.badInput(
           "a zstd frame needs a window of %s, more than the %s of memory that reading it may take"
               .formatted(
                   ByteUnits.format(header.windowBytes()),
@@ -85,12 +85,12 @@ final class ZstdFrames implements AutoCloseable {
           "compress it again without --long or --ultra, or run --exec 'zstd -dc --long=31' --split whole --memory 3GiB");
     }
     if (code == Zstd.errDictionaryWrong()) {
-      return from.bad(
+      return from.badInput(
           "it was compressed with a dictionary (number " + header.dictionary() + ")",
           "run --exec 'zstd -dc -D DICTIONARY' --split whole --ship DICTIONARY");
     }
     if (code == Zstd.errFrameParameterUnsupported()) {
-      return from.bad("a zstd frame uses an unknown feature", "run --exec 'zstd -dc'");
+      return from.badInput("a zstd frame uses an unknown feature", "run --exec 'zstd -dc'");
     }
     return from.damaged("zstd: " + e.getMessage());
   }

@@ -26,9 +26,9 @@ record ZstdHeader(long windowBytes, long dictionary) {
 
   /// Reads the header of the next frame in `source`. Its magic number is already in the buffer.
   static ZstdHeader peek(CompressedSource source) {
-    int there = source.require(LONGEST_BYTES);
+    int availableBytes = source.require(LONGEST_BYTES);
     byte[] bytes = new byte[LONGEST_BYTES];
-    System.arraycopy(source.buffer(), source.from(), bytes, 0, there);
+    System.arraycopy(source.buffer(), source.from(), bytes, 0, availableBytes);
     int at = MAGIC_BYTES;
     int descriptor = bytes[at++] & 0xff;
     boolean single = (descriptor & SINGLE_SEGMENT) != 0;
@@ -39,15 +39,15 @@ record ZstdHeader(long windowBytes, long dictionary) {
       window = base + base / 8 * (given & 7);
     }
     int dictionaryBytes = DICTIONARY_BYTES[descriptor & 3];
-    long dictionary = number(bytes, at, dictionaryBytes);
+    long dictionary = readLittleEndian(bytes, at, dictionaryBytes);
     if (single) {
       int sizeBytes = Math.max(1, SIZE_BYTES[descriptor >>> 6]);
-      window = number(bytes, at + dictionaryBytes, sizeBytes);
+      window = readLittleEndian(bytes, at + dictionaryBytes, sizeBytes);
     }
     return new ZstdHeader(window < 0 ? Long.MAX_VALUE : window, dictionary);
   }
 
-  static long number(byte[] bytes, int from, int length) {
+  static long readLittleEndian(byte[] bytes, int from, int length) {
     long number = 0;
     for (int i = length - 1; i >= 0; i--) {
       number = number << Byte.SIZE | (bytes[from + i] & 0xff);

@@ -33,18 +33,18 @@ final class Arguments {
   /// @throws MillraceException INVALID_ARGUMENT
   static Options read(InstructionInfo instruction, List<String> arguments) {
     Arguments read = new Arguments(instruction);
-    read.sort(arguments);
+    read.separate(arguments);
     List<Given> given = new ArrayList<>();
     read.options.forEach(
         one -> given.add(new Given(one.option(), one.typed(), one.value().orElse(""))));
     read.addWords(given);
-    given.forEach(read::check);
+    given.forEach(read::validateValue);
     read.requireAll(given);
     return new Options(instruction.options(), given);
   }
 
   /// Separates the options from the positional arguments.
-  private void sort(List<String> arguments) {
+  private void separate(List<String> arguments) {
     for (int i = 0; i < arguments.size(); i++) {
       String argument = arguments.get(i);
       if (argument.equals("--")) {
@@ -86,7 +86,7 @@ final class Arguments {
   }
 
   /// Returns the declared positional arguments that have not been given yet, in order.
-  private List<Option> expected(List<Given> given) {
+  private List<Option> missingPositionals(List<Given> given) {
     return options.stream().anyMatch(known::givesPattern)
         ? List.of()
         : instruction.options().stream()
@@ -96,10 +96,10 @@ final class Arguments {
   }
 
   private void addWords(List<Given> given) {
-    List<Option> expected = expected(given);
+    List<Option> expected = missingPositionals(given);
     for (int i = 0; i < words.size(); i++) {
       String word = words.get(i);
-      Option option = i < expected.size() ? expected.get(i) : choice(word);
+      Option option = i < expected.size() ? expected.get(i) : likelyChoiceOption(word);
       given.add(new Given(option, word, word));
     }
     List<Option> seen = new ArrayList<>();
@@ -115,14 +115,14 @@ final class Arguments {
 
   /// Returns the positional choice option that an extra argument was probably meant for, so that
   /// the error message can name it.
-  private Option choice(String word) {
+  private Option likelyChoiceOption(String word) {
     return instruction.options().stream()
         .filter(option -> option.use() == Use.WORD && option.value() instanceof Value.Choice)
         .findFirst()
         .orElseThrow(() -> unknown(word));
   }
 
-  private void check(Given given) {
+  private void validateValue(Given given) {
     String value = given.value();
     String shown = given.typed() + " '" + Text.printable(value) + "'";
     switch (given.option().value()) {
@@ -163,7 +163,7 @@ final class Arguments {
       if (lacks && option.use() == Use.REQUIRED) {
         throw instruction.invalid("option " + option.typed().getLast(), "missing");
       }
-      if (lacks && option.usual().isEmpty() && expected(given).contains(option)) {
+      if (lacks && option.usual().isEmpty() && missingPositionals(given).contains(option)) {
         throw instruction.invalid(option.name(), "missing");
       }
     }

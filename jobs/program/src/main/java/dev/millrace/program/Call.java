@@ -52,14 +52,14 @@ public interface Call {
   /// bytes, their labels, and whether the job has one input or several. The output must not depend
   /// on the positions of the inputs, on other inputs, or on how they were split.
   ///
-  /// @param by the difference between the new and the old position of each input
-  default Optional<Bytes> stateForShiftedInputs(Bytes state, int by) {
+  /// @param indexShift the difference between the new and the old position of each input
+  default Optional<Bytes> stateForShiftedInputs(Bytes state, int indexShift) {
     return Optional.empty();
   }
 
   /// Whether the output for an input differs between a job with one input and a job with several.
   /// If it does not, the result for a single input can be reused when more inputs are added.
-  default boolean tellsOneInputFromSeveral() {
+  default boolean outputDependsOnInputCount() {
     return true;
   }
 
@@ -78,7 +78,7 @@ public interface Call {
 
   /// Whether the result is an archive of the inputs. If so, the labels are distinct relative paths,
   /// folder markers count as inputs, and the result also depends on [PieceInput#attributes].
-  default boolean archives() {
+  default boolean createsArchive() {
     return false;
   }
 

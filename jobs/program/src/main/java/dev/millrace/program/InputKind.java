@@ -24,10 +24,10 @@ public enum InputKind {
   ARCHIVE("compressed, not split"),
   BINARY("binary, not split");
 
-  private final String words;
+  private final String description;
 
-  InputKind(String words) {
-    this.words = words;
+  InputKind(String description) {
+    this.description = description;
   }
 
   /// The name of the task counter that counts inputs of this kind.
@@ -43,11 +43,11 @@ public enum InputKind {
     };
   }
 
-  boolean cut() {
+  boolean isSplittable() {
     return text() && this != ONE_RECORD && this != DOCUMENT;
   }
 
   String words() {
-    return words;
+    return description;
   }
 }

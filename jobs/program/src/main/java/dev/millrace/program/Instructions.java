@@ -18,18 +18,18 @@ import java.util.stream.Collectors;
 /// name. Immutable.
 public final class Instructions {
   private final SortedMap<String, Instruction> byName = new TreeMap<>();
-  private final List<SkippedPlugin> leftOut;
+  private final List<SkippedPlugin> skippedPlugins;
 
-  /// @param leftOut plug-ins that could not be loaded. When a user asks for one of their
+  /// @param skippedPlugins plug-ins that could not be loaded. When a user asks for one of their
   ///   instructions, the message says why it is missing
   public Instructions(
-      Collection<? extends Instruction> instructions, Collection<SkippedPlugin> leftOut) {
+      Collection<? extends Instruction> instructions, Collection<SkippedPlugin> skippedPlugins) {
     for (Instruction instruction : instructions) {
       String name = instruction.info().name();
       Instruction other = byName.putIfAbsent(name, instruction);
       Check.that(other == null, "two instructions are named %s", name);
     }
-    this.leftOut = List.copyOf(leftOut);
+    this.skippedPlugins = List.copyOf(skippedPlugins);
   }
 
   /// Loads the built-in instructions from the class path.
@@ -53,7 +53,7 @@ public final class Instructions {
 
   /// Plug-ins that could not be loaded.
   public List<SkippedPlugin> leftOut() {
-    return leftOut;
+    return skippedPlugins;
   }
 
   public boolean has(String name) {
@@ -69,20 +69,21 @@ public final class Instructions {
     if (found != null) {
       return found;
     }
-    Optional<SkippedPlugin> plugin = leftOut.stream().filter(one -> one.mayHave(name)).findFirst();
+    Optional<SkippedPlugin> plugin =
+        skippedPlugins.stream().filter(one -> one.mayHave(name)).findFirst();
     throw plugin
         .map(one ->
             new MillraceException(
                 ErrorCode.NO_SUCH_PROGRAM,
                 "program '%s': left out when the node started: %s"
                     .formatted(Text.printable(name), one.why())))
-        .orElseGet(() -> NotFoundErrors.program(name, others(), byName.keySet()));
+        .orElseGet(() -> NotFoundErrors.program(name, skippedPluginsNote(), byName.keySet()));
   }
 
-  private String others() {
-    return leftOut.isEmpty()
+  private String skippedPluginsNote() {
+    return skippedPlugins.isEmpty()
         ? ""
-        : leftOut.stream()
+        : skippedPlugins.stream()
             .map(SkippedPlugin::plugin)
             .collect(Collectors.joining(", ", " (plug-ins left out, see the log: ", ")"));
   }

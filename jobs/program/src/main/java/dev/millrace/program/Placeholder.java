@@ -20,14 +20,19 @@ public final class Placeholder {
   private static final String EXPANSION = "${" + VARIABLE + "+\"$" + VARIABLE + "\"}";
 
   /// The other replacement strings of GNU parallel: `{.}`, `{/}`, `{//}`, `{/.}`, `{#}`, `{%}`.
-  private static final Pattern OF_PARALLEL =
+  private static final Pattern GNU_PARALLEL_PLACEHOLDER =
       Pattern.compile("(?<!\\$)\\{(\\d?(\\.|//?|/\\.)|[#%])}");
 
   private Placeholder() {}
 
   /// Returns the replacement strings in a command that GNU parallel supports but Millrace does not.
   static List<String> unsupported(String command) {
-    return OF_PARALLEL.matcher(command).results().map(MatchResult::group).distinct().toList();
+    return GNU_PARALLEL_PLACEHOLDER
+        .matcher(command)
+        .results()
+        .map(MatchResult::group)
+        .distinct()
+        .toList();
   }
 
   /// Whether a command refers to its input through `{}` or the variable `MILLRACE_FILE`.
@@ -37,14 +42,14 @@ public final class Placeholder {
 
   public static String replace(String command) {
     StringBuilder replaced = new StringBuilder();
-    Deque<Character> open =
+    Deque<Character> openDelimiters =
         new ArrayDeque<>(); // double quotes and parentheses, the innermost first
     for (int at = 0; at < command.length(); ) {
       if (command.startsWith("{}", at)) {
         replaced.append(EXPANSION);
         at += 2;
       } else {
-        int end = Math.min(command.length(), skip(command, at, open));
+        int end = Math.min(command.length(), skip(command, at, openDelimiters));
         replaced.append(command, at, end);
         at = end;
       }
@@ -53,24 +58,24 @@ public final class Placeholder {
   }
 
   /// Returns the end of the character, escape, single-quoted string or comment that begins at `at`.
-  /// No `{}` is replaced within it. Updates `open` when a double quote or parenthesis opens or
-  /// closes.
-  private static int skip(String command, int at, Deque<Character> open) {
+  /// No `{}` is replaced within it. Updates `openDelimiters` when a double quote or parenthesis
+  /// opens or closes.
+  private static int skip(String command, int at, Deque<Character> openDelimiters) {
     char first = command.charAt(at);
-    boolean quoted = !open.isEmpty() && open.peek() == '"';
+    boolean quoted = !openDelimiters.isEmpty() && openDelimiters.peek() == '"';
     if (first == '\\' || command.startsWith("${", at) || command.startsWith("$$", at)) {
       return at + 2;
     }
     if (command.startsWith("$(", at)) {
-      open.push('(');
+      openDelimiters.push('(');
       return at + 2;
     }
     if (quoted ? first == '"' : first == ')') {
-      open.poll();
+      openDelimiters.poll();
     } else if (quoted) {
       return at + 1;
     } else if (first == '"' || first == '(') {
-      open.push(first);
+      openDelimiters.push(first);
     } else if (command.startsWith("$'", at)) {
       return after(command, '\'', at + 2, true);
     } else if (first == '\'') {

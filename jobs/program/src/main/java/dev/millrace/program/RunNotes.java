@@ -56,7 +56,7 @@ public final class RunNotes {
   private static final int FREQUENT_PERCENT = 20;
 
   /// The maximum number of files that a note lists.
-  public static final int NAMED_FILES = 5;
+  public static final int MAX_LISTED_FILES = 5;
 
   /// The prefix of a counter whose name contains the full text of a note. Its value is the note's
   /// position in the list.
@@ -108,8 +108,8 @@ public final class RunNotes {
     }
     return Stream.of(DISCARDED, STOPPED)
         .filter(counter::startsWith)
-        .allMatch(
-            kind -> counters.stream().filter(name -> name.startsWith(kind)).count() <= NAMED_FILES);
+        .allMatch(kind ->
+            counters.stream().filter(name -> name.startsWith(kind)).count() <= MAX_LISTED_FILES);
   }
 
   /// Returns the tasks' notes, followed by the notes derived from the command's text.
@@ -145,7 +145,7 @@ public final class RunNotes {
     if (!(program instanceof Program.Executable command)) {
       return program.isQuery() ? reported(pieces) : List.of();
     }
-    List<String> notes = kinds(command, pieces);
+    List<String> notes = inputKindNotes(command, pieces);
     notes.addAll(reported(pieces));
     runs(command, pieces).ifPresent(notes::add);
     if (sum(pieces, ESCAPED_QUOTES) > 0) {
@@ -195,15 +195,15 @@ public final class RunNotes {
     return notes;
   }
 
-  private static List<String> kinds(Program.Executable command, List<TaskResult> pieces) {
-    boolean headed =
+  private static List<String> inputKindNotes(Program.Executable command, List<TaskResult> pieces) {
+    boolean passesHeader =
         command.cut().headerLines() > 0 || !command.settings().headerPrefix().isEmpty();
     List<String> notes = new ArrayList<>();
     for (InputKind kind : InputKind.values()) {
       long count = sum(pieces, kind.counter());
       if (count > 0) {
         String hint =
-            kind == InputKind.CSV && !headed
+            kind == InputKind.CSV && !passesHeader
                 ? "; --header 1 passes the first row to every piece"
                 : "";
         notes.add(count + (count == 1 ? " input: " : " inputs: ") + kind.words() + hint);
@@ -218,7 +218,7 @@ public final class RunNotes {
   private static Optional<String> runs(Program.Executable command, List<TaskResult> pieces) {
     boolean cut =
         Stream.of(InputKind.values())
-            .anyMatch(kind -> kind.cut() && sum(pieces, kind.counter()) > 0);
+            .anyMatch(kind -> kind.isSplittable() && sum(pieces, kind.counter()) > 0);
     // A worker of release 0.2 does not count its runs.
     long runs = pieces.stream().mapToLong(piece -> piece.counters().getOrDefault(RUNS, 1L)).sum();
     return cut && runs > 1 && command.reduce().isEmpty()
@@ -248,14 +248,14 @@ public final class RunNotes {
             .flatMap(task -> task.counters().keySet().stream().sorted())
             .filter(counter -> counter.startsWith(kind))
             .distinct()
-            .limit(NAMED_FILES + 1)
+            .limit(MAX_LISTED_FILES + 1)
             .map(counter -> "'" + Text.printable(counter.substring(kind.length())) + "'")
             .toList();
     return names.isEmpty()
         ? Optional.empty()
         : Optional.of(
-            names.stream().limit(NAMED_FILES).collect(Collectors.joining(", "))
-                + (names.size() > NAMED_FILES ? " and more" : ""));
+            names.stream().limit(MAX_LISTED_FILES).collect(Collectors.joining(", "))
+                + (names.size() > MAX_LISTED_FILES ? " and more" : ""));
   }
 
   private static long sum(List<TaskResult> tasks, String counter) {

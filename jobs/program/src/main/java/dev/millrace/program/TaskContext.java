@@ -109,9 +109,9 @@ public interface TaskContext {
   /// buffer. There is one object of each type, which successive tasks reuse. It is in whatever
   /// state the previous task left it, and that task may belong to another job, so a result must not
   /// depend on its contents. The worker closes the object when it shuts down.
-  <T extends AutoCloseable> T kept(Class<T> type, Supplier<T> make);
+  <T extends AutoCloseable> T cached(Class<T> type, Supplier<T> factory);
 
-  /// Returns a 1 MiB read buffer, which is reused like the objects of [#kept].
+  /// Returns a 1 MiB read buffer, which is reused like the objects of [#cached].
   byte[] buffer();
 
   /// Runs `work` while `externalWork` runs for this task in other threads or processes. The

@@ -32,7 +32,7 @@ public final class BackgroundProcesses {
   private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
   /// Activity is judged over a window of this many polls, which is two seconds.
-  private static final int WINDOW = 40;
+  private static final int POLLS_PER_WINDOW = 40;
 
   /// How many windows a process that reads a pipe may stay idle. It gets more time than others
   /// because the command's output may still be waiting in the pipe, as in `>(sleep 5; gzip >
@@ -41,7 +41,7 @@ public final class BackgroundProcesses {
 
   /// The CPU time per window from which processes count as busy. The timers of an idle daemon use
   /// less.
-  private static final long BUSY_CPU_NANOS = WINDOW * PAUSE_NANOS / 10;
+  private static final long BUSY_CPU_NANOS = POLLS_PER_WINDOW * PAUSE_NANOS / 10;
 
   /// Parts of the names of the kernel functions in which a process waits for a stored file.
   private static final Pattern FILE_WAIT =
@@ -49,13 +49,13 @@ public final class BackgroundProcesses {
 
   private final SupervisedProcess supervised;
   private final BooleanSupplier ended;
-  private final BooleanSupplier outputWaits;
+  private final BooleanSupplier outputIsBlocked;
 
   BackgroundProcesses(
-      SupervisedProcess supervised, BooleanSupplier ended, BooleanSupplier outputWaits) {
+      SupervisedProcess supervised, BooleanSupplier ended, BooleanSupplier outputIsBlocked) {
     this.supervised = supervised;
     this.ended = ended;
-    this.outputWaits = outputWaits;
+    this.outputIsBlocked = outputIsBlocked;
   }
 
   /// What the leftover processes have done so far.
@@ -70,7 +70,7 @@ public final class BackgroundProcesses {
       return new Progress(processes.stream().mapToLong(ProcessStat::cpuNanos).sum(), written);
     }
 
-    boolean isBeyond(Progress earlier) {
+    boolean hasAdvancedSince(Progress earlier) {
       return Math.abs(cpuNanos - earlier.cpuNanos) >= BUSY_CPU_NANOS
           || !writtenBytes.equals(earlier.writtenBytes);
     }
@@ -105,18 +105,20 @@ public final class BackgroundProcesses {
     while (!left.isEmpty() && idleWindows < (readsPipe(left, hold) ? PIPE_READER_WINDOWS : 1)) {
       Progress before = Progress.of(left);
       int active = 0;
-      for (int i = 0; i < WINDOW && !left.isEmpty(); i++) {
+      for (int i = 0; i < POLLS_PER_WINDOW && !left.isEmpty(); i++) {
         LockSupport.parkNanos(PAUSE_NANOS);
         left = leftovers(hold);
         // A process that waits for a core, a disk or the node makes no progress, but isn't idle.
         if (supervised.isPaused()
-            || outputWaits.getAsBoolean()
+            || outputIsBlocked.getAsBoolean()
             || left.stream().anyMatch(BackgroundProcesses::isActive)) {
           active++;
         }
       }
       idleWindows =
-          active >= WINDOW / 2 || Progress.of(left).isBeyond(before) ? 0 : idleWindows + 1;
+          active >= POLLS_PER_WINDOW / 2 || Progress.of(left).hasAdvancedSince(before)
+              ? 0
+              : idleWindows + 1;
     }
     return left;
   }

@@ -37,7 +37,7 @@ public final class BubblewrapSandbox implements Sandbox, AutoCloseable {
   private final SharedFolders shared;
   private final DiskScratch disk;
   private final SandboxPool pool = new SandboxPool();
-  private final UnaryOperator<List<String>> weakened;
+  private final UnaryOperator<List<String>> optionsFilter;
 
   @GuardedBy("this")
   private @Nullable SandboxResources resources;
@@ -63,12 +63,12 @@ public final class BubblewrapSandbox implements Sandbox, AutoCloseable {
     this(folder, clock, new SystemFacts(), UnaryOperator.identity(), shared, disk);
   }
 
-  /// @param weakened changes bubblewrap's options, so that a test can see the self-test fail
+  /// @param optionsFilter changes bubblewrap's options, so that a test can see the self-test fail
   BubblewrapSandbox(
       Path folder,
       Clock clock,
       MachineFacts facts,
-      UnaryOperator<List<String>> weakened,
+      UnaryOperator<List<String>> optionsFilter,
       SharedFolders shared,
       DiskScratch disk) {
     this.disk = disk;
@@ -76,7 +76,7 @@ public final class BubblewrapSandbox implements Sandbox, AutoCloseable {
     this.folder = folder;
     this.clock = clock;
     this.facts = facts;
-    this.weakened = weakened;
+    this.optionsFilter = optionsFilter;
   }
 
   @Override
@@ -96,27 +96,27 @@ public final class BubblewrapSandbox implements Sandbox, AutoCloseable {
     if (known != null && known.complete() && known.level() == SandboxLevel.FULL) {
       return known;
     }
-    SandboxReport made;
+    SandboxReport newReport;
     try {
-      made = test();
+      newReport = test();
     } catch (RuntimeException e) {
       sandboxed = proven;
       throw e;
     }
     if (known != null
         && known.complete()
-        && !(made.complete() && made.level().isAtLeast(known.level()))) {
+        && !(newReport.complete() && newReport.level().isAtLeast(known.level()))) {
       sandboxed = proven;
       return known;
     }
-    report = made;
+    report = newReport;
     testedNanos = clock.nanoTime();
-    if (made.complete()) {
-      LOG.info("event=sandbox-complete level={}", made.level().label());
+    if (newReport.complete()) {
+      LOG.info("event=sandbox-complete level={}", newReport.level().label());
     } else {
-      LOG.warn("event=sandbox-incomplete reason=\"{}\"", made.refusal());
+      LOG.warn("event=sandbox-incomplete reason=\"{}\"", newReport.refusal());
     }
-    return made;
+    return newReport;
   }
 
   @Override
@@ -125,8 +125,8 @@ public final class BubblewrapSandbox implements Sandbox, AutoCloseable {
   }
 
   @Override
-  public Optional<Path> hidden(String tool) {
-    return shared.hidden(tool);
+  public Optional<Path> findHiddenTool(String tool) {
+    return shared.findHiddenTool(tool);
   }
 
   /// The result of the last self-test, if there was one. Does not block.
@@ -138,28 +138,28 @@ public final class BubblewrapSandbox implements Sandbox, AutoCloseable {
   private SandboxReport test() {
 
     if (Architecture.named(facts.architecture()).isEmpty()) {
-      return stopped(
+      return failedReport(
           IsolationProperty.SYSTEM_CALLS,
           "no filter for the architecture " + facts.architecture(),
           "run programs on a node with x86-64 or AArch64");
     }
     Optional<String> unfit = shared.problem(facts.root());
     if (unfit.isPresent()) {
-      return stopped(
+      return failedReport(
           IsolationProperty.HOST_FILES,
           unfit.get(),
           "correct it, or change compute.sandbox-folders");
     }
     Optional<Path> exposed = facts.root() ? Optional.empty() : shared.exposedSecret();
     if (exposed.isPresent()) {
-      return stopped(
+      return failedReport(
           IsolationProperty.HOST_FILES,
           exposed.get() + " is inside a system folder, so programs could read it",
           "move it out of /usr, for example to /var/lib/millrace");
     }
     SandboxResources open = resources();
     if (open.shown().isEmpty()) {
-      return stopped(
+      return failedReport(
           IsolationProperty.HOST_FILES,
           "none of " + facts.publicFolders() + " can be created so that all users can enter it",
           "create one of them as root");
@@ -197,7 +197,7 @@ public final class BubblewrapSandbox implements Sandbox, AutoCloseable {
             view,
             open.shells(shell()),
             new Tools(bubblewrap.get(), setpriv),
-            weakened);
+            optionsFilter);
     sandboxed = bubblewrapStarter;
     SelfTest test = new SelfTest(open, bubblewrapStarter);
     Optional<String> problem = test.startProblem();
@@ -236,7 +236,7 @@ public final class BubblewrapSandbox implements Sandbox, AutoCloseable {
     return facts.tool("sh").orElse(Path.of("/bin/sh"));
   }
 
-  private static SandboxReport stopped(IsolationProperty trait, String detail, String remedy) {
+  private static SandboxReport failedReport(IsolationProperty trait, String detail, String remedy) {
     return SandboxReport.stoppedAt(List.of(), Property.missing(trait.title(), detail, remedy));
   }
 
@@ -281,24 +281,24 @@ public final class BubblewrapSandbox implements Sandbox, AutoCloseable {
   public RunningProgram start(SandboxRequest request) {
     if (request.unsandboxed()) {
 
-      return foreign(request)
+      return refuseIfWrongPlatform(request)
           .orElseGet(() -> new UnsandboxedStarter(resources(), shell()).start(request));
     }
-    ProgramStarter start = complete();
+    ProgramStarter start = requireTestedStart();
     if (request.image().isPresent()) {
       report().requireImages("image");
     }
-    return foreign(request).orElseGet(() -> start.start(request));
+    return refuseIfWrongPlatform(request).orElseGet(() -> start.start(request));
   }
 
   @Override
   public RunningProgram start(SandboxRequest request, CommandRun run) {
-    if (request.unsandboxed() || !(complete() instanceof BubblewrapStarter bubblewrap)) {
+    if (request.unsandboxed() || !(requireTestedStart() instanceof BubblewrapStarter bubblewrap)) {
       return start(run.wrapped(request));
     }
     Optional<String> sharing =
         report().holds(IsolationProperty.REUSE) ? run.job() : Optional.empty();
-    return foreign(request)
+    return refuseIfWrongPlatform(request)
         .or(() -> sharing.flatMap(job -> pool.start(bubblewrap, request, job, run.wrapper())))
         .orElseGet(() -> bubblewrap.startWithNewIds(run.wrapped(request)));
   }
@@ -315,13 +315,13 @@ public final class BubblewrapSandbox implements Sandbox, AutoCloseable {
 
   @Override
   public Path newEnvironmentFolder() {
-    var _ = complete();
+    var _ = requireTestedStart();
     return resources().newEnvironmentFolder();
   }
 
   @Override
   public Path scratchMountPoint() {
-    var _ = complete();
+    var _ = requireTestedStart();
     try {
       return resources().scratch().orElseThrow().mountPoint();
     } catch (IOException e) {
@@ -330,7 +330,7 @@ public final class BubblewrapSandbox implements Sandbox, AutoCloseable {
     }
   }
 
-  private synchronized ProgramStarter complete() {
+  private synchronized ProgramStarter requireTestedStart() {
     SandboxReport found = report();
     ProgramStarter start = sandboxed;
     if (!found.complete() || start == null) {
@@ -342,7 +342,7 @@ public final class BubblewrapSandbox implements Sandbox, AutoCloseable {
 
   /// Returns an already-ended program if the command is a shipped binary built for another
   /// platform.
-  private Optional<RunningProgram> foreign(SandboxRequest request) {
+  private Optional<RunningProgram> refuseIfWrongPlatform(SandboxRequest request) {
     String program = request.command().getFirst();
     Optional<Architecture> here = Architecture.named(facts.architecture());
     for (ReadOnlyFile file : request.files()) {

@@ -25,8 +25,8 @@ final class BubblewrapStarter implements ProgramStarter {
   private final WarmShells shells;
   private final Tools tools;
   private final ProcessIds ids;
-  private final Set<String> lacking;
-  private final UnaryOperator<List<String>> weakened;
+  private final Set<String> unsupportedOptions;
+  private final UnaryOperator<List<String>> optionsFilter;
 
   /// The paths of the system tools that are needed.
   ///
@@ -34,7 +34,7 @@ final class BubblewrapStarter implements ProgramStarter {
   record Tools(Path bubblewrap, Optional<Path> setpriv) {}
 
   /// @param shown makes the host's files available to programs
-  /// @param weakened changes bubblewrap's options, so that a test can see the self-test fail;
+  /// @param optionsFilter changes bubblewrap's options, so that a test can see the self-test fail;
   ///   otherwise returns them unchanged
   BubblewrapStarter(
       SandboxResources resources,
@@ -42,7 +42,7 @@ final class BubblewrapStarter implements ProgramStarter {
       HostView view,
       WarmShells shells,
       Tools tools,
-      UnaryOperator<List<String>> weakened)
+      UnaryOperator<List<String>> optionsFilter)
       throws IOException {
     this.resources = resources;
     this.shown = shown;
@@ -50,13 +50,13 @@ final class BubblewrapStarter implements ProgramStarter {
     this.shells = shells;
     this.tools = tools;
     this.ids = new ProcessIds(resources, shells.shell());
-    this.weakened = weakened;
+    this.optionsFilter = optionsFilter;
     Process help =
         resources
             .starter()
             .start(List.of(tools.bubblewrap().toString(), "--help"), Map.of(), Path.of("/"));
     String usage = new String(help.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    this.lacking =
+    this.unsupportedOptions =
         BwrapOptions.OPTIONAL.stream()
             .filter(option -> !usage.isEmpty() && !usage.contains(option + " "))
             .collect(Collectors.toSet());
@@ -64,7 +64,7 @@ final class BubblewrapStarter implements ProgramStarter {
 
   @Override
   public SandboxLevel level() {
-    return lacking.isEmpty() && hasCgroups() ? SandboxLevel.FULL : SandboxLevel.WATCHED;
+    return unsupportedOptions.isEmpty() && hasCgroups() ? SandboxLevel.FULL : SandboxLevel.WATCHED;
   }
 
   boolean hasCgroups() {
@@ -75,7 +75,7 @@ final class BubblewrapStarter implements ProgramStarter {
   }
 
   boolean supports(String option) {
-    return !lacking.contains(option);
+    return !unsupportedOptions.contains(option);
   }
 
   @Override
@@ -106,7 +106,7 @@ final class BubblewrapStarter implements ProgramStarter {
     SupervisedProcess supervised =
         startOnce(request, BwrapOptions.BLOCK, List.of(Path.of("/proc/self/fd/0")));
     try {
-      supervised.awaitNamespaces().ifPresent(ids::vary);
+      supervised.awaitNamespaces().ifPresent(ids::setNextPid);
       supervised.stdin().write('\n');
       supervised.stdin().flush();
     } catch (IOException _) {
@@ -115,9 +115,9 @@ final class BubblewrapStarter implements ProgramStarter {
     return supervised;
   }
 
-  /// Implements [ProcessIds#vary].
+  /// Implements [ProcessIds#setNextPid].
   void varyIds(Path firstProcess) {
-    ids.vary(firstProcess);
+    ids.setNextPid(firstProcess);
   }
 
   /// Starts a shell as the first process of a sandbox that is configured as in `request`. The shell
@@ -136,7 +136,7 @@ final class BubblewrapStarter implements ProgramStarter {
       program = HostTools.loader(shown);
     }
     return start(
-        request.withOnly(init),
+        request.withCommandAndDefaultVariables(init),
         init,
         BwrapOptions.FOR_INIT,
         Stream.concat(pipes.stream(), Stream.of(program)).toList());
@@ -161,7 +161,7 @@ final class BubblewrapStarter implements ProgramStarter {
                   : resources.scratch().orElseThrow().open(request.limits());
           scratch.ifPresent(folder -> shell.cleanup().add(folder.remove()));
           List<String> options =
-              weakened.apply(
+              optionsFilter.apply(
                   BwrapOptions.of(
                       view,
                       shown,
@@ -169,7 +169,7 @@ final class BubblewrapStarter implements ProgramStarter {
                       files,
                       scratch.map(DiskScratch.Folder::path),
                       moreOptions,
-                      lacking));
+                      unsupportedOptions));
           handOverStreams(shell.process());
           Cgroup cgroup = shell.cgroup();
           if (level() == SandboxLevel.WATCHED) {
@@ -181,7 +181,7 @@ final class BubblewrapStarter implements ProgramStarter {
                     request.limits(),
                     hasScratch && scratch.isEmpty());
           }
-          shell.go(request, separated(options), inputs, wrapped(command));
+          shell.execute(request, nulSeparated(options), inputs, wrapped(command));
           return resources.watch(
               new SupervisedProcess.Parts(
                   shell.process(),
@@ -198,7 +198,7 @@ final class BubblewrapStarter implements ProgramStarter {
   /// its pipe, which only the owner may do.
   private void handOver(Path pipe) throws IOException {
     if (tools.setpriv().isPresent()) {
-      Files.setAttribute(pipe, "unix:uid", RunAs.OUTSIDE);
+      Files.setAttribute(pipe, "unix:uid", RunAs.UNPRIVILEGED_HOST_ID);
     }
   }
 
@@ -218,7 +218,7 @@ final class BubblewrapStarter implements ProgramStarter {
     tools
         .setpriv()
         .ifPresent(setpriv -> {
-          String id = Integer.toString(RunAs.OUTSIDE);
+          String id = Integer.toString(RunAs.UNPRIVILEGED_HOST_ID);
           words.addAll(List.of(setpriv.toString(), "--reuid", id, "--regid", id));
           words.addAll(List.of("--clear-groups", "--no-new-privs"));
         });
@@ -228,7 +228,7 @@ final class BubblewrapStarter implements ProgramStarter {
     return words;
   }
 
-  private static byte[] separated(List<String> words) throws IOException {
+  private static byte[] nulSeparated(List<String> words) throws IOException {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     for (String word : words) {
       bytes.write(word.getBytes(StandardCharsets.UTF_8));

@@ -53,36 +53,38 @@ final class BwrapOptions {
   /// @param shown the folder of files that the sandbox prepares for programs, such as `/etc/passwd`
   /// @param files the paths at which bubblewrap can open the files of `request`, in the same order
   /// @param onDisk the folder for `/tmp`, or empty if `/tmp` is in memory
-  /// @param more additional options, which can add files
-  /// @param lacking the options in [#OPTIONAL] that this version of bubblewrap doesn't support
+  /// @param extraOptions additional options, which can add files
+  /// @param unsupportedOptions the options in [#OPTIONAL] that this version of bubblewrap doesn't
+  ///   support
   static List<String> of(
       HostView view,
       ExposedFiles shown,
       SandboxRequest request,
       List<Path> files,
       Optional<Path> onDisk,
-      List<String> more,
-      Set<String> lacking) {
+      List<String> extraOptions,
+      Set<String> unsupportedOptions) {
     List<String> options = new ArrayList<>();
     add(options, "--unshare-user --unshare-ipc --unshare-pid --unshare-net");
-    addUnless(lacking, options, "--disable-userns");
+    addUnless(unsupportedOptions, options, "--disable-userns");
     add(options, "--unshare-uts --unshare-cgroup --die-with-parent --new-session --cap-drop ALL");
-    add(options, "--hostname sandbox --uid " + RunAs.INSIDE + " --gid " + RunAs.INSIDE);
+    add(options, "--hostname sandbox --uid " + RunAs.SANDBOX_ID + " --gid " + RunAs.SANDBOX_ID);
     Optional<ImageMounts> image = request.image().map(root -> new ImageMounts(root, request));
     options.addAll(image.map(ImageMounts::root).orElseGet(() -> hostFiles(view, shown)));
     add(options, "--proc /proc --dev /dev");
     long scratch = request.limits().scratchBytes();
-    addTemporary(lacking, options, "/dev/shm", request.limits().memoryBytes());
+    addTemporary(unsupportedOptions, options, "/dev/shm", request.limits().memoryBytes());
     onDisk.ifPresentOrElse(
         folder -> options.addAll(List.of("--bind", folder.toString(), "/tmp")),
-        () -> addTemporary(lacking, options, "/tmp", scratch));
+        () -> addTemporary(unsupportedOptions, options, "/tmp", scratch));
     if (request.image().map(ImageRoot::hasUsualFolders).orElse(true)) {
       add(options, "--dir /tmp/out --symlink tmp/out /out");
       options.addAll(List.of("--ro-bind", PythonSite.folder(shown).toString(), PythonSite.INSIDE));
     }
-    request.software().ifPresent(software -> show(options, software));
+    request.software().ifPresent(software -> addEnvironmentMounts(options, software));
     if (image.isPresent()) {
-      options.addAll(List.of("--ro-bind", HostTools.folder(shown).toString(), HostTools.INSIDE));
+      options.addAll(
+          List.of("--ro-bind", HostTools.folder(shown).toString(), HostTools.MOUNT_POINT));
       options.addAll(image.get().binds());
     } else {
       view.shared().stream()
@@ -98,9 +100,9 @@ final class BwrapOptions {
     for (ReadOnlyFolder folder : request.folders()) {
       options.addAll(List.of("--ro-bind", folder.host().toString(), folder.inside()));
     }
-    options.addAll(more);
+    options.addAll(extraOptions);
     add(options, "--remount-ro /dev --remount-ro /");
-    addUnless(lacking, options, "--clearenv");
+    addUnless(unsupportedOptions, options, "--clearenv");
     environment(request).forEach((name, value) -> options.addAll(List.of("--setenv", name, value)));
     String workingFolder = request.image().map(ImageRoot::workingFolder).orElse(ImageRoot.SCRATCH);
     options.addAll(List.of("--chdir", workingFolder));
@@ -118,7 +120,7 @@ final class BwrapOptions {
     return options;
   }
 
-  private static void show(List<String> options, EnvironmentFolder software) {
+  private static void addEnvironmentMounts(List<String> options, EnvironmentFolder software) {
     for (Path prefix : software.prefixes()) {
       options.addAll(List.of("--symlink", EnvironmentFolder.INSIDE, prefix.toString()));
     }
@@ -137,14 +139,15 @@ final class BwrapOptions {
   }
 
   private static void addTemporary(
-      Set<String> lacking, List<String> options, String path, long sizeBytes) {
-    addUnless(lacking, options, "--perms", "1777");
-    addUnless(lacking, options, "--size", Long.toString(sizeBytes));
+      Set<String> unsupportedOptions, List<String> options, String path, long sizeBytes) {
+    addUnless(unsupportedOptions, options, "--perms", "1777");
+    addUnless(unsupportedOptions, options, "--size", Long.toString(sizeBytes));
     add(options, "--tmpfs " + path);
   }
 
-  private static void addUnless(Set<String> lacking, List<String> options, String... option) {
-    if (!lacking.contains(option[0])) {
+  private static void addUnless(
+      Set<String> unsupportedOptions, List<String> options, String... option) {
+    if (!unsupportedOptions.contains(option[0])) {
       options.addAll(List.of(option));
     }
   }

@@ -21,8 +21,8 @@ final class CgroupFiles {
   /// The state file of version 1's freezer.
   static final String FREEZER_STATE = "freezer.state";
 
-  private static final int SETTLE_LOOKS = 1_000;
-  private static final long SETTLE_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
+  private static final int MAX_POLLS = 1_000;
+  private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
   /// Below this usage, the page cache isn't worth the cost of reading the statistics.
   private static final long SMALL_USAGE_BYTES = 16L << 20;
@@ -89,12 +89,12 @@ final class CgroupFiles {
     }
   }
 
-  /// Waits up to a second until `holds` is true. Freezing or killing a process takes effect only
-  /// when it next enters or leaves the kernel, so a process that is waiting for a disk stops only
-  /// after the I/O completes.
-  static void awaitCondition(BooleanSupplier holds) {
-    for (int i = 0; i < SETTLE_LOOKS && !holds.getAsBoolean(); i++) {
-      LockSupport.parkNanos(SETTLE_NANOS);
+  /// Waits up to a second until `condition` is true. Freezing or killing a process takes effect
+  /// only when it next enters or leaves the kernel, so a process that is waiting for a disk stops
+  /// only after the I/O completes.
+  static void awaitCondition(BooleanSupplier condition) {
+    for (int i = 0; i < MAX_POLLS && !condition.getAsBoolean(); i++) {
+      LockSupport.parkNanos(POLL_NANOS);
     }
   }
 
@@ -134,7 +134,7 @@ final class CgroupFiles {
   /// @param bases one parent cgroup in each hierarchy that was used. Each has a child for every
   ///   program execution
   static void removeRemains(List<Path> bases) {
-    List<Path> attempts = bases.stream().flatMap(base -> inner(base).stream()).toList();
+    List<Path> attempts = bases.stream().flatMap(base -> childGroups(base).stream()).toList();
     for (Path attempt : attempts) {
       killAll(attempt);
       try {
@@ -150,7 +150,7 @@ final class CgroupFiles {
     bases.forEach(CgroupFiles::remove);
   }
 
-  private static List<Path> inner(Path base) {
+  private static List<Path> childGroups(Path base) {
     try (Stream<Path> inner = Files.list(base)) {
       return inner.filter(Files::isDirectory).toList();
     } catch (IOException e) {

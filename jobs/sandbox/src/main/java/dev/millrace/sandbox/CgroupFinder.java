@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
 /// If systemd refuses, the current cgroup is used provided that it contains only this process, as
 /// in a dedicated unit.
 final class CgroupFinder {
-  static final String DELEGATION =
+  static final String DELEGATION_ADVICE =
       """
       give it a control group of its own:
       as a service: [Service] Delegate=yes ExecStart=/opt/millrace/millrace up
@@ -39,16 +39,16 @@ final class CgroupFinder {
 
   private final MachineFacts facts;
   private final Scopes scopes;
-  private final Path noted;
+  private final Path folderListFile;
   private final String name;
 
-  /// @param noted a file that lists the created folders. If the process is killed, the next start
-  ///   uses it to remove them
+  /// @param folderListFile a file that lists the created folders. If the process is killed, the
+  ///   next start uses it to remove them
   /// @param name the name of these folders; no other sandbox on the machine has it
-  CgroupFinder(MachineFacts facts, Scopes scopes, Path noted, String name) {
+  CgroupFinder(MachineFacts facts, Scopes scopes, Path folderListFile, String name) {
     this.facts = facts;
     this.scopes = scopes;
-    this.noted = noted;
+    this.folderListFile = folderListFile;
     this.name = name;
   }
 
@@ -65,7 +65,7 @@ final class CgroupFinder {
   }
 
   private CgroupFactory v1(Map<Controller, CgroupMounts.Place> places) throws IOException {
-    note(
+    recordFolders(
         places.values().stream()
             .flatMap(place -> CgroupsV1.candidates(place, name))
             .map(Path::toString)
@@ -78,10 +78,10 @@ final class CgroupFinder {
     Path own = place.own();
     Path parent = own.getParent();
     boolean inLeaf = own.endsWith(CgroupsV2.SUPERVISOR);
-    Path part = inLeaf && parent != null ? parent : own;
-    Optional<String> rejection = rejection(part, inLeaf);
+    Path cgroup = inLeaf && parent != null ? parent : own;
+    Optional<String> rejection = rejection(cgroup, inLeaf);
     if (rejection.isEmpty()) {
-      return divided(part, facts.process());
+      return subdivide(cgroup, facts.process());
     }
     String why = rejection.get();
     if (facts.systemd()) {
@@ -91,80 +91,80 @@ final class CgroupFinder {
         }
         case Scopes.Response.Refused refused -> why += "; " + refused.why();
       }
-      if (CgroupFiles.processes(part).equals(List.of(facts.process())) && usable(part)) {
-        return divided(part, facts.process());
+      if (CgroupFiles.processes(cgroup).equals(List.of(facts.process())) && usable(cgroup)) {
+        return subdivide(cgroup, facts.process());
       }
     }
-    return new NoCgroups(why, DELEGATION);
+    return new NoCgroups(why, DELEGATION_ADVICE);
   }
 
   /// Returns the reason why a cgroup can't be subdivided, if there is one.
-  private Optional<String> rejection(Path part, boolean inLeaf) {
-    if (CgroupsV2.available(part).isEmpty()) {
-      return Optional.of("the cgroup " + part + " has no controllers");
+  private Optional<String> rejection(Path cgroup, boolean inLeaf) {
+    if (CgroupsV2.available(cgroup).isEmpty()) {
+      return Optional.of("the cgroup " + cgroup + " has no controllers");
     }
-    if (!usable(part)) {
-      return Optional.of("the cgroup " + part + " belongs to another user");
+    if (!usable(cgroup)) {
+      return Optional.of("the cgroup " + cgroup + " belongs to another user");
     }
-    return !inLeaf && facts.systemd() && !delegated(part)
-        ? Optional.of("the cgroup " + part + " belongs to systemd and was not delegated")
+    return !inLeaf && facts.systemd() && !delegated(cgroup)
+        ? Optional.of("the cgroup " + cgroup + " belongs to systemd and was not delegated")
         : Optional.empty();
   }
 
-  private static boolean usable(Path part) {
-    return Files.isWritable(part.resolve(CgroupFiles.PROCESSES))
-        && !CgroupsV2.available(part).isEmpty();
+  private static boolean usable(Path cgroup) {
+    return Files.isWritable(cgroup.resolve(CgroupFiles.PROCESSES))
+        && !CgroupsV2.available(cgroup).isEmpty();
   }
 
   private CgroupFactory given(Scopes.Response.Granted granted) throws IOException {
     Optional<CgroupMounts.Place> place = CgroupMounts.parse(facts.mounts(), granted.groups()).v2();
     return place.isPresent()
-        ? divided(place.get().own(), granted.process())
-        : new NoCgroups("the scope that systemd gave is not in the tree", DELEGATION);
+        ? subdivide(place.get().own(), granted.process())
+        : new NoCgroups("the scope that systemd gave is not in the tree", DELEGATION_ADVICE);
   }
 
-  /// Creates the sandbox's cgroups below the cgroup v2 folder `part`, or returns a stand-in without
-  /// limits if that fails.
+  /// Creates the sandbox's cgroups below the cgroup v2 folder `cgroup`, or returns a stand-in
+  /// without limits if that fails.
   ///
   /// @param process the id of a process in that cgroup
-  private CgroupFactory divided(Path part, long process) throws IOException {
-    note(List.of(part.resolve(name).toString()));
+  private CgroupFactory subdivide(Path cgroup, long process) throws IOException {
+    recordFolders(List.of(cgroup.resolve(name).toString()));
     try {
-      return CgroupsV2.open(part, name, process);
+      return CgroupsV2.open(cgroup, name, process);
     } catch (IOException e) {
-      LOG.warn("event=control-group-unusable group={} reason=\"{}\"", part, e.getMessage());
+      LOG.warn("event=control-group-unusable group={} reason=\"{}\"", cgroup, e.getMessage());
       return new NoCgroups(
-          "the group " + part + " cannot be divided: " + e.getMessage(), DELEGATION);
+          "the group " + cgroup + " cannot be divided: " + e.getMessage(), DELEGATION_ADVICE);
     }
   }
 
-  private static boolean delegated(Path part) {
+  private static boolean delegated(Path cgroup) {
     try {
-      byte[] value = (byte[]) Files.getAttribute(part, DELEGATED);
+      byte[] value = (byte[]) Files.getAttribute(cgroup, DELEGATED);
       return value.length == 1 && value[0] == '1';
     } catch (IOException | UnsupportedOperationException | IllegalArgumentException e) {
       return false; // it has no such attribute
     }
   }
 
-  private void note(List<String> folders) throws IOException {
-    Files.write(noted, folders);
+  private void recordFolders(List<String> folders) throws IOException {
+    Files.write(folderListFile, folders);
   }
 
   /// Removes the groups that a killed process left.
-  void removeRemains() throws IOException {
+  void removeLeftovers() throws IOException {
     List<String> folders = new ArrayList<>();
-    if (Files.exists(noted)) {
-      folders.addAll(Files.readAllLines(noted));
+    if (Files.exists(folderListFile)) {
+      folders.addAll(Files.readAllLines(folderListFile));
     }
     CgroupFiles.removeRemains(
         folders.stream().map(Path::of).filter(folder -> folder.endsWith(name)).toList());
-    Files.deleteIfExists(noted);
+    Files.deleteIfExists(folderListFile);
   }
 
   /// Closes the groups, and deletes the list of their folders.
   void close(CgroupFactory cgroupFactory) throws IOException {
     cgroupFactory.close();
-    Files.deleteIfExists(noted);
+    Files.deleteIfExists(folderListFile);
   }
 }

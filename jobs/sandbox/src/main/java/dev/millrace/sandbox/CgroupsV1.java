@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 /// Documentation/admin-guide/cgroup-v1)
 final class CgroupsV1 implements CgroupFactory {
   /// The folder that an administrator creates at the root of a hierarchy for an unprivileged user.
-  private static final String GIVEN = "millrace";
+  private static final String DELEGATED_FOLDER = "millrace";
 
   private final Map<Controller, Path> bases;
 
@@ -31,7 +31,7 @@ final class CgroupsV1 implements CgroupFactory {
     Map<Controller, Path> bases = new EnumMap<>(Controller.class);
     places.forEach((controller, place) ->
         candidates(place, name)
-            .filter(CgroupsV1::made)
+            .filter(CgroupsV1::tryCreate)
             .findFirst()
             .ifPresent(base -> bases.put(controller, base)));
     return new CgroupsV1(bases);
@@ -39,10 +39,11 @@ final class CgroupsV1 implements CgroupFactory {
 
   /// Returns the possible paths for the folder `name`, in order of preference.
   static Stream<Path> candidates(CgroupMounts.Place place, String name) {
-    return Stream.of(place.own(), place.mount().resolve(GIVEN)).map(parent -> parent.resolve(name));
+    return Stream.of(place.own(), place.mount().resolve(DELEGATED_FOLDER))
+        .map(parent -> parent.resolve(name));
   }
 
-  private static boolean made(Path folder) {
+  private static boolean tryCreate(Path folder) {
     try {
       if (!Files.isDirectory(folder)) {
         Files.createDirectory(folder);

@@ -24,8 +24,8 @@ import java.util.stream.Collectors;
 /// (Linux, Documentation/admin-guide/cgroup-v2.rst; systemd, CGROUP_DELEGATION.md)
 final class CgroupsV2 implements CgroupFactory {
   static final String SUPERVISOR = "supervisor";
-  private static final String HANDED_ON = "cgroup.subtree_control";
-  private static final Set<Controller> WANTED =
+  private static final String SUBTREE_CONTROL = "cgroup.subtree_control";
+  private static final Set<Controller> NEEDED_CONTROLLERS =
       EnumSet.of(Controller.MEMORY, Controller.PIDS, Controller.CPU);
 
   private final Path base;
@@ -40,7 +40,7 @@ final class CgroupsV2 implements CgroupFactory {
   static Set<Controller> available(Path group) {
     List<String> names = List.of(CgroupFiles.read(group.resolve("cgroup.controllers")).split(" "));
     Set<Controller> available = EnumSet.noneOf(Controller.class);
-    for (Controller controller : WANTED) {
+    for (Controller controller : NEEDED_CONTROLLERS) {
       if (names.contains(controller.kernelName())) {
         available.add(controller);
       }
@@ -50,27 +50,27 @@ final class CgroupsV2 implements CgroupFactory {
 
   /// Moves this process into the leaf, and creates the folder `name` beside it.
   ///
-  /// @param part the cgroup that was delegated to this process
+  /// @param delegated the cgroup that was delegated to this process
   /// @param self the id of this process
-  static CgroupsV2 open(Path part, String name, long self) throws IOException {
-    Set<Controller> controllers = available(part);
-    Path leaf = part.resolve(SUPERVISOR);
+  static CgroupsV2 open(Path delegated, String name, long self) throws IOException {
+    Set<Controller> controllers = available(delegated);
+    Path leaf = delegated.resolve(SUPERVISOR);
     // Only the machine's root cgroup has no `cgroup.type`. It may contain processes as well as
     // children, and its kernel threads can't be moved anyway.
-    boolean machine = !Files.exists(part.resolve("cgroup.type"));
-    if (!machine
-        && (CgroupFiles.processes(part).contains(self)
+    boolean isRootCgroup = !Files.exists(delegated.resolve("cgroup.type"));
+    if (!isRootCgroup
+        && (CgroupFiles.processes(delegated).contains(self)
             || CgroupFiles.processes(leaf).contains(self))) {
       // Several nodes can share the subtree, and another one may be doing the same right now.
       Files.createDirectories(leaf);
-      for (long process : CgroupFiles.processes(part)) {
-        move(process, part, leaf);
+      for (long process : CgroupFiles.processes(delegated)) {
+        move(process, delegated, leaf);
       }
     }
-    handOn(part, controllers);
-    Path base = part.resolve(name);
+    enableForChildren(delegated, controllers);
+    Path base = delegated.resolve(name);
     Files.createDirectories(base);
-    handOn(base, controllers);
+    enableForChildren(base, controllers);
     return new CgroupsV2(base, controllers);
   }
 
@@ -84,12 +84,13 @@ final class CgroupsV2 implements CgroupFactory {
     }
   }
 
-  private static void handOn(Path group, Set<Controller> controllers) throws IOException {
+  private static void enableForChildren(Path group, Set<Controller> controllers)
+      throws IOException {
     String all =
         controllers.stream()
             .map(controller -> "+" + controller.kernelName())
             .collect(Collectors.joining(" "));
-    CgroupFiles.write(group.resolve(HANDED_ON), all);
+    CgroupFiles.write(group.resolve(SUBTREE_CONTROL), all);
   }
 
   @Override
@@ -107,7 +108,7 @@ final class CgroupsV2 implements CgroupFactory {
 
   @Override
   public String remedy() {
-    return CgroupFinder.DELEGATION;
+    return CgroupFinder.DELEGATION_ADVICE;
   }
 
   @Override

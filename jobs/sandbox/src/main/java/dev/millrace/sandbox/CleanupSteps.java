@@ -23,7 +23,7 @@ final class CleanupSteps implements Runnable {
   }
 
   /// Registers a stream to be closed during cleanup, and returns the stream.
-  <T extends Closeable> T close(T stream) {
+  <T extends Closeable> T closeLater(T stream) {
     add(() -> closeQuietly(stream));
     return stream;
   }
@@ -36,7 +36,7 @@ final class CleanupSteps implements Runnable {
     }
   }
 
-  void remove(Path file) {
+  void deleteLater(Path file) {
     add(() -> {
       try {
         Files.deleteIfExists(file);

@@ -33,7 +33,7 @@ public record EnvironmentFolder(Path host, List<Path> prefixes, Access access) {
 
   /// The paths that can't be a prefix. bubblewrap creates a prefix's link while it still sees the
   /// host's files, so the link's path must not pass through any mount.
-  private static final Pattern TAKEN =
+  private static final Pattern RESERVED_PATHS =
       Pattern.compile(
           "/|/tmp|/(bin|dev|env|etc|input|lib(32|64|x32)?|out|proc|program|sbin|sys|tmp/out|usr|with)(/.*)?",
           Pattern.DOTALL);
@@ -46,7 +46,7 @@ public record EnvironmentFolder(Path host, List<Path> prefixes, Access access) {
       if (!prefix.isAbsolute()
           || !prefix.normalize().equals(prefix)
           || prefix.toString().chars().anyMatch(Character::isISOControl)
-          || TAKEN.matcher(prefix.toString()).matches()
+          || RESERVED_PATHS.matcher(prefix.toString()).matches()
           || prefixes.stream().filter(prefix::startsWith).count() > 1) {
         throw MillraceException.invalid(
             "it was created in '%s', a path that the sandbox reserves: create it in another folder, or pack it with conda-pack"

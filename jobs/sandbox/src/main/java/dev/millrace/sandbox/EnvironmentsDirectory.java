@@ -20,10 +20,10 @@ final class EnvironmentsDirectory {
 
   /// The script that deletes environments. A node has two seconds to stop, and deleting one
   /// environment can take longer, so a separate process does it and may outlive the node.
-  private static final String REMOVE =
+  private static final String REMOVE_SCRIPT =
       "trap '' HUP INT TERM; rm -rf -- \"$@\" || { chmod -R u+rwx -- \"$@\"; rm -rf -- \"$@\"; }";
 
-  private static final long REMOVE_MILLIS = 500;
+  private static final long REMOVE_WAIT_MILLIS = 500;
 
   private final ExposedFiles shown;
   private final Path folder;
@@ -40,7 +40,7 @@ final class EnvironmentsDirectory {
   Path newFolder() throws IOException {
     // house: programs run these files, and their worker ends them
     Path made = Files.createTempDirectory(shown.sibling(SUFFIX), "");
-    shown.handOver(made);
+    shown.giveToSandboxUser(made);
     return made;
   }
 
@@ -51,14 +51,14 @@ final class EnvironmentsDirectory {
     File[] all = Objects.requireNonNullElse(folder.toFile().listFiles(), new File[0]);
     try {
       if (all.length > 0) {
-        List<String> words = new ArrayList<>(List.of("/bin/sh", "-c", REMOVE, "sh"));
+        List<String> words = new ArrayList<>(List.of("/bin/sh", "-c", REMOVE_SCRIPT, "sh"));
         Stream.of(all).map(File::toString).forEach(words::add);
         var builder =
             new ProcessBuilder(words)
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.DISCARD);
         builder.environment().put("PATH", "/usr/bin:/bin");
-        if (!builder.start().waitFor(REMOVE_MILLIS, TimeUnit.MILLISECONDS)) {
+        if (!builder.start().waitFor(REMOVE_WAIT_MILLIS, TimeUnit.MILLISECONDS)) {
           return false;
         }
       }

@@ -24,9 +24,9 @@ final class ExitClassifier {
   record Observation(
       int status, boolean ran, Cause cause, boolean ranOutOfMemory, String complaint) {}
 
-  private static final int SIGNAL = 128;
+  private static final int SIGNAL_STATUS_BASE = 128;
   private static final int LAST_SIGNAL = 64;
-  private static final int KILL = 9;
+  private static final int SIGKILL = 9;
 
   private ExitClassifier() {}
 
@@ -44,11 +44,13 @@ final class ExitClassifier {
       return new SandboxEnd.OutOfScratch();
     }
     if (observed.cause() == Cause.KILLED) {
-      return new SandboxEnd.Signalled(KILL);
+      return new SandboxEnd.Signalled(SIGKILL);
     }
-    boolean signalled = observed.status() > SIGNAL && observed.status() <= SIGNAL + LAST_SIGNAL;
+    boolean signalled =
+        observed.status() > SIGNAL_STATUS_BASE
+            && observed.status() <= SIGNAL_STATUS_BASE + LAST_SIGNAL;
     if (signalled) {
-      return new SandboxEnd.Signalled(observed.status() - SIGNAL);
+      return new SandboxEnd.Signalled(observed.status() - SIGNAL_STATUS_BASE);
     }
     return observed.ran()
         ? new SandboxEnd.Exited(observed.status())

@@ -34,12 +34,13 @@ final class ExposedFiles {
   /// The number of unused copies that are kept.
   static final int MAX_IDLE = 32;
 
-  static final String PASSWD = "user:x:" + RunAs.INSIDE + ":" + RunAs.INSIDE + "::/tmp:/bin/sh\n";
+  static final String PASSWD =
+      "user:x:" + RunAs.SANDBOX_ID + ":" + RunAs.SANDBOX_ID + "::/tmp:/bin/sh\n";
   static final String HOSTS = "127.0.0.1 localhost sandbox\n::1 localhost\n";
-  static final String GROUP = "user:x:" + RunAs.INSIDE + ":\n";
+  static final String GROUP = "user:x:" + RunAs.SANDBOX_ID + ":\n";
 
   private final Path folder;
-  private final boolean copies;
+  private final boolean runsAsRoot;
 
   @GuardedBy("this")
   private final Map<Path, Copy> copied = new HashMap<>();
@@ -51,21 +52,21 @@ final class ExposedFiles {
   /// of its latest use.
   private record Copy(Path host, int users, long use) {}
 
-  private ExposedFiles(Path folder, boolean copies) {
+  private ExposedFiles(Path folder, boolean runsAsRoot) {
     this.folder = folder;
-    this.copies = copies;
+    this.runsAsRoot = runsAsRoot;
   }
 
   /// @param folder the folder for copies. It is created, or emptied if it exists
-  /// @param copies whether this process runs as root
-  static ExposedFiles open(Path folder, boolean copies) throws IOException {
+  /// @param runsAsRoot whether this process runs as root
+  static ExposedFiles open(Path folder, boolean runsAsRoot) throws IOException {
     Folders.remove(folder);
     Path parent = folder.getParent();
     if (parent != null) {
       Files.createDirectories(parent);
     }
     Files.createDirectory(folder, mode("rwx------"));
-    ExposedFiles files = new ExposedFiles(folder, copies);
+    ExposedFiles files = new ExposedFiles(folder, runsAsRoot);
     Files.writeString(files.passwd(), PASSWD);
     Files.writeString(files.group(), GROUP);
     Files.writeString(files.hosts(), HOSTS);
@@ -84,8 +85,8 @@ final class ExposedFiles {
   /// Sets a file's mode. If this process runs as root, it also gives the file to the group of
   /// sandboxed programs.
   void open(Path file, String mode) throws IOException {
-    if (copies) {
-      Files.setAttribute(file, "unix:gid", RunAs.OUTSIDE, LinkOption.NOFOLLOW_LINKS);
+    if (runsAsRoot) {
+      Files.setAttribute(file, "unix:gid", RunAs.UNPRIVILEGED_HOST_ID, LinkOption.NOFOLLOW_LINKS);
     }
     Files.setPosixFilePermissions(file, PosixFilePermissions.fromString(mode));
   }
@@ -102,9 +103,9 @@ final class ExposedFiles {
   }
 
   /// Makes a file or folder private to the user that sandboxed programs run as.
-  void handOver(Path made) throws IOException {
-    if (copies) {
-      Files.setAttribute(made, "unix:uid", RunAs.OUTSIDE, LinkOption.NOFOLLOW_LINKS);
+  void giveToSandboxUser(Path made) throws IOException {
+    if (runsAsRoot) {
+      Files.setAttribute(made, "unix:uid", RunAs.UNPRIVILEGED_HOST_ID, LinkOption.NOFOLLOW_LINKS);
     }
     open(made, "rwx------");
   }
@@ -126,13 +127,13 @@ final class ExposedFiles {
   ///
   /// @throws MillraceException NO_SUCH_FILE, ACCESS_DENIED, INVALID_ARGUMENT, IO_ERROR
   synchronized Path show(Path host, boolean isFolder) {
-    Map<String, Object> facts = requireFileIdentity(host, isFolder);
-    int mode = facts.get("mode") instanceof Integer bits ? bits : 0;
+    Map<String, Object> attributes = requireFileIdentity(host, isFolder);
+    int mode = attributes.get("mode") instanceof Integer bits ? bits : 0;
     try {
-      if (!copies || isOpenToAll(host, mode)) {
+      if (!runsAsRoot || isOpenToAll(host, mode)) {
         return host;
       }
-      Path copy = folder.resolve(nameOf(facts));
+      Path copy = folder.resolve(nameOf(attributes));
       Copy known = copied.get(copy);
       if (known == null && isFolder) {
         copyFolder(host, copy);
@@ -153,9 +154,9 @@ final class ExposedFiles {
   ///
   /// @throws MillraceException NO_SUCH_FILE, ACCESS_DENIED, INVALID_ARGUMENT, IO_ERROR
   static Map<String, Object> requireFileIdentity(Path host, boolean isFolder) {
-    Map<String, Object> facts;
+    Map<String, Object> attributes;
     try {
-      facts =
+      attributes =
           Files.readAttributes(
               host,
               "unix:dev,ino,size,mode,lastModifiedTime,ctime,isRegularFile,isDirectory",
@@ -165,13 +166,13 @@ final class ExposedFiles {
     } catch (IOException e) {
       throw failure(ErrorCode.IO_ERROR, host, String.valueOf(e.getMessage()), "check the disk", e);
     }
-    if (!Boolean.TRUE.equals(facts.get(isFolder ? "isDirectory" : "isRegularFile"))) {
+    if (!Boolean.TRUE.equals(attributes.get(isFolder ? "isDirectory" : "isRegularFile"))) {
       throw failure(ErrorCode.INVALID_ARGUMENT, host, "not a regular file", "ship a file", null);
     }
     if (!Files.isReadable(host)) {
       throw failure(ErrorCode.ACCESS_DENIED, host, "not readable", "let this user read it", null);
     }
-    return facts;
+    return attributes;
   }
 
   private static MillraceException gone(Path host, IOException cause) {
@@ -185,12 +186,12 @@ final class ExposedFiles {
 
   /// Returns the name for a file's copy. It is unique to the file, and changes when the file
   /// changes.
-  private static String nameOf(Map<String, Object> facts) {
+  private static String nameOf(Map<String, Object> attributes) {
     return Stream.of("dev", "ino", "size", "lastModifiedTime", "ctime")
         .map(name ->
-            facts.get(name) instanceof FileTime time
+            attributes.get(name) instanceof FileTime time
                 ? Long.toString(time.to(TimeUnit.NANOSECONDS))
-                : String.valueOf(facts.get(name)))
+                : String.valueOf(attributes.get(name)))
         .collect(Collectors.joining("-"));
   }
 
@@ -285,7 +286,7 @@ final class ExposedFiles {
   void close() {
     Folders.remove(folder);
     Path above = folder.getParent();
-    if (copies && above != null) {
+    if (runsAsRoot && above != null) {
       try {
         Files.deleteIfExists(above);
       } catch (IOException e) {

@@ -53,25 +53,25 @@ public final class Folders {
     }
 
     void run() {
-      empty(top);
+      clearFolder(top);
       for (long number = 0; number < moved; number++) {
         Path next = top.resolve(PREFIX + number);
         if (isFolder(next)) {
           attempt(next, () -> makeWritable(next));
-          empty(next);
+          clearFolder(next);
           attempt(next, () -> Files.delete(next));
         }
       }
       attempt(top, () -> Files.delete(top));
     }
 
-    private void empty(Path folder) {
+    private void clearFolder(Path folder) {
       try (DirectoryStream<Path> entries = Files.newDirectoryStream(folder)) {
         for (Path entry : entries) {
           if (!isFolder(entry)) {
             attempt(entry, () -> Files.delete(entry));
           } else if (!folder.equals(top) || !isQueued(entry)) {
-            attempt(entry, () -> move(entry, nextPlace()));
+            attempt(entry, () -> move(entry, nextQueuePath()));
           }
         }
       } catch (IOException | DirectoryIteratorException _) {
@@ -86,7 +86,7 @@ public final class Folders {
       return name.matches() && Long.parseLong(name.group(1)) < moved;
     }
 
-    private Path nextPlace() {
+    private Path nextQueuePath() {
       Path place;
       do {
         place = top.resolve(PREFIX + moved++);

@@ -13,9 +13,9 @@ import java.util.Optional;
 /// script.
 final class ForeignBinary {
   private static final int HEAD_BYTES = 20;
-  private static final int CLASS = 4;
-  private static final int DATA = 5;
-  private static final int MACHINE = 18;
+  private static final int CLASS_OFFSET = 4;
+  private static final int BYTE_ORDER_OFFSET = 5;
+  private static final int MACHINE_OFFSET = 18;
   private static final int CLASS_64 = 2;
   private static final int LITTLE_ENDIAN = 1;
 
@@ -30,10 +30,10 @@ final class ForeignBinary {
   }
 
   static Optional<String> platform(byte[] head, Architecture here) {
-    if (head.length < CLASS) {
+    if (head.length < CLASS_OFFSET) {
       return Optional.empty();
     }
-    String magic = HexFormat.of().formatHex(head, 0, CLASS);
+    String magic = HexFormat.of().formatHex(head, 0, CLASS_OFFSET);
     if (magic.equals("7f454c46")) {
       return head.length < HEAD_BYTES
           ? Optional.of("an unknown machine (its ELF header is truncated)")
@@ -48,11 +48,11 @@ final class ForeignBinary {
   }
 
   private static Optional<String> elf(byte[] head, Architecture here) {
-    boolean little = head[DATA] == LITTLE_ENDIAN;
-    int low = head[little ? MACHINE : MACHINE + 1] & 0xFF;
-    int high = head[little ? MACHINE + 1 : MACHINE] & 0xFF;
+    boolean little = head[BYTE_ORDER_OFFSET] == LITTLE_ENDIAN;
+    int low = head[little ? MACHINE_OFFSET : MACHINE_OFFSET + 1] & 0xFF;
+    int high = head[little ? MACHINE_OFFSET + 1 : MACHINE_OFFSET] & 0xFF;
     int machine = high << 8 | low;
-    if (little && machine == here.elfMachine() && head[CLASS] == CLASS_64) {
+    if (little && machine == here.elfMachine() && head[CLASS_OFFSET] == CLASS_64) {
       return Optional.empty();
     }
     return Optional.of(
@@ -62,7 +62,7 @@ final class ForeignBinary {
           case 20, 21 -> "PowerPC";
           case 22 -> "s390";
           case 40 -> "32-bit ARM";
-          case 62 -> head[CLASS] == CLASS_64 ? "x86-64" : "x32";
+          case 62 -> head[CLASS_OFFSET] == CLASS_64 ? "x86-64" : "x32";
           case 183 -> "AArch64";
           case 243 -> "RISC-V";
           default -> String.format(Locale.ROOT, "processor number %d", machine);

@@ -25,7 +25,7 @@ public final class HostTools {
   /// `${MILLRACE_TOOLS-}find`. It is not set elsewhere.
   static final String VARIABLE = "MILLRACE_TOOLS";
 
-  static final String INSIDE = "/dev/.host";
+  static final String MOUNT_POINT = "/dev/.host";
 
   private static final String LOADER = "ld.so";
   private static final List<String> NAMES = List.of("sh", "bash", "find", "sleep", "tar");
@@ -38,13 +38,13 @@ public final class HostTools {
 
   /// Returns the command line that starts a tool inside an image.
   public static List<String> command(String name, String... arguments) {
-    return commandWithLoader(INSIDE + "/" + LOADER, name, arguments);
+    return commandWithLoader(MOUNT_POINT + "/" + LOADER, name, arguments);
   }
 
   /// Like [#command], with another copy of the dynamic linker.
   static List<String> commandWithLoader(String loader, String name, String... arguments) {
     List<String> words =
-        new ArrayList<>(List.of(loader, "--library-path", INSIDE, INSIDE + "/" + name));
+        new ArrayList<>(List.of(loader, "--library-path", MOUNT_POINT, MOUNT_POINT + "/" + name));
     words.addAll(List.of(arguments));
     return words;
   }

@@ -43,7 +43,7 @@ record HostView(List<String> options, InstalledFiles installed, List<Path> share
   }
 
   /// Whether sandboxed programs can see this path. Links are not followed.
-  static boolean shows(Path path, List<Path> shared) {
+  static boolean isVisible(Path path, List<Path> shared) {
     return Stream.of(
             Stream.of(Path.of("/usr")),
             BESIDE_USR.stream().map(Path.of("/")::resolve),
@@ -55,24 +55,24 @@ record HostView(List<String> options, InstalledFiles installed, List<Path> share
   /// @param root the root of the machine's files
   static HostView of(Path root, Clock clock) throws IOException {
     List<String> options = new ArrayList<>();
-    show(options, root, "usr");
+    addReadOnlyBind(options, root, "usr");
     for (String name : BESIDE_USR) {
       Path folder = root.resolve(name);
       if (Files.isSymbolicLink(folder)) {
         options.addAll(List.of("--symlink", Files.readSymbolicLink(folder).toString(), "/" + name));
       } else if (Files.isDirectory(folder)) {
-        show(options, root, name);
+        addReadOnlyBind(options, root, name);
       }
     }
     for (String name : ETC) {
       if (Files.exists(root.resolve("etc").resolve(name))) {
-        show(options, root, "etc/" + name);
+        addReadOnlyBind(options, root, "etc/" + name);
       }
     }
     return new HostView(options, new InstalledFiles(root, clock), List.of());
   }
 
-  private static void show(List<String> options, Path root, String name) {
+  private static void addReadOnlyBind(List<String> options, Path root, String name) {
     options.addAll(List.of("--ro-bind", root.resolve(name).toString(), "/" + name));
   }
 }

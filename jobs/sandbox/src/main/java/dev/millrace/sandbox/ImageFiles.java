@@ -36,9 +36,9 @@ public record ImageFiles(Path root) {
   private static final int MAX_TEXT_BYTES = 1024 * 1024;
 
   /// Whether a path in the image leads to a file that can be executed.
-  public boolean hasProgram(String inside) {
+  public boolean hasProgram(String pathInImage) {
     try {
-      return file(Path.of(inside)).filter(Files::isExecutable).isPresent();
+      return file(Path.of(pathInImage)).filter(Files::isExecutable).isPresent();
     } catch (InvalidPathException _) {
       return false;
     }
@@ -60,17 +60,17 @@ public record ImageFiles(Path root) {
     write(etc.resolve("group"), groups);
     write(etc.resolve("hosts"), ExposedFiles.HOSTS);
     // With this mount point in place, a sandbox can mount /etc as a whole.
-    Files.createDirectory(cleared(etc.resolve(Path.of(PythonSite.INSIDE).getFileName())));
-    Path temporary = cleared(writableFolder(TOP.resolve("var")).resolve("tmp"));
+    Files.createDirectory(deleteAndReturn(etc.resolve(Path.of(PythonSite.INSIDE).getFileName())));
+    Path temporary = deleteAndReturn(writableFolder(TOP.resolve("var")).resolve("tmp"));
     Files.createSymbolicLink(temporary, Path.of(ImageRoot.SCRATCH));
   }
 
   /// Follows links as they would be followed inside the sandbox.
   ///
   /// @return the path in the image, without links; empty if the path doesn't exist
-  public Optional<Path> resolve(Path inside) {
+  public Optional<Path> resolve(Path pathInImage) {
     Deque<Path> names = new ArrayDeque<>();
-    inside.forEach(names::add);
+    pathInImage.forEach(names::add);
     Path at = TOP;
     int links = 0;
     while (!names.isEmpty()) {
@@ -100,23 +100,23 @@ public record ImageFiles(Path root) {
   }
 
   /// Like [#resolve], but only for a folder.
-  public Optional<Path> folder(Path inside) {
-    return resolve(inside).filter(real -> Files.isDirectory(onHost(real), NOFOLLOW_LINKS));
+  public Optional<Path> folder(Path pathInImage) {
+    return resolve(pathInImage).filter(real -> Files.isDirectory(onHost(real), NOFOLLOW_LINKS));
   }
 
-  /// @param inside a normalized path in the image. Only its last name may be a link
-  Path onHost(Path inside) {
-    return root.resolve(TOP.relativize(inside));
+  /// @param pathInImage a normalized path in the image. Only its last name may be a link
+  Path onHost(Path pathInImage) {
+    return root.resolve(TOP.relativize(pathInImage));
   }
 
-  private Optional<Path> file(Path inside) {
-    return resolve(inside)
+  private Optional<Path> file(Path pathInImage) {
+    return resolve(pathInImage)
         .map(this::onHost)
         .filter(file -> Files.isRegularFile(file, NOFOLLOW_LINKS));
   }
 
-  private String text(Path inside) throws IOException {
-    Optional<Path> file = file(inside);
+  private String text(Path pathInImage) throws IOException {
+    Optional<Path> file = file(pathInImage);
     if (file.isEmpty()) {
       return "";
     }
@@ -127,25 +127,28 @@ public record ImageFiles(Path root) {
 
   /// Appends `entry` to `passwd` or `group`, unless the image already uses the sandbox's id.
   private static String withEntry(String table, String entry) {
-    if (table.lines().anyMatch(line -> line.matches("[^:]*:[^:]*:" + RunAs.INSIDE + ":.*"))) {
+    if (table.lines().anyMatch(line -> line.matches("[^:]*:[^:]*:" + RunAs.SANDBOX_ID + ":.*"))) {
       return table;
     }
     return table + (table.isEmpty() || table.endsWith("\n") ? "" : "\n") + entry;
   }
 
-  /// @param inside a path directly below the root
-  private Path writableFolder(Path inside) throws IOException {
-    Optional<Path> found = folder(inside).map(this::onHost);
-    Path folder = found.isPresent() ? found.get() : Files.createDirectory(cleared(onHost(inside)));
+  /// @param pathInImage a path directly below the root
+  private Path writableFolder(Path pathInImage) throws IOException {
+    Optional<Path> found = folder(pathInImage).map(this::onHost);
+    Path folder =
+        found.isPresent()
+            ? found.get()
+            : Files.createDirectory(deleteAndReturn(onHost(pathInImage)));
     return Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwxr-xr-x"));
   }
 
   private static void write(Path file, String text) throws IOException {
-    Files.writeString(cleared(file), text, ISO_8859_1, StandardOpenOption.CREATE_NEW);
+    Files.writeString(deleteAndReturn(file), text, ISO_8859_1, StandardOpenOption.CREATE_NEW);
     Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r--r--"));
   }
 
-  private static Path cleared(Path path) throws IOException {
+  private static Path deleteAndReturn(Path path) throws IOException {
     Folders.remove(path);
     Files.deleteIfExists(path);
     return path;

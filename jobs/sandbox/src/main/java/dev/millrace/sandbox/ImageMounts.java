@@ -44,7 +44,7 @@ final class ImageMounts {
 
   private final ImageRoot image;
   private final ImageFiles files;
-  private final Map<Path, Need> points = new TreeMap<>();
+  private final Map<Path, Need> mountPoints = new TreeMap<>();
   private final boolean createsWorkingFolder;
   private int entries;
 
@@ -59,25 +59,25 @@ final class ImageMounts {
     if (image.hasUsualFolders()) {
       folders.addAll(List.of("/out", PythonSite.INSIDE));
     }
-    folders.forEach(folder -> points.put(Path.of(folder), Need.FOLDER));
-    points.put(ImageFiles.PRELOAD, Need.NOTHING);
+    folders.forEach(folder -> mountPoints.put(Path.of(folder), Need.FOLDER));
+    mountPoints.put(ImageFiles.PRELOAD, Need.NOTHING);
     for (Bind bind : image.binds()) {
-      points.put(bind.path(), bind.folder() ? Need.FOLDER : Need.FILE);
+      mountPoints.put(bind.path(), bind.folder() ? Need.FOLDER : Need.FILE);
     }
     Path working = Path.of(image.workingFolder());
     this.createsWorkingFolder = isMissing(working);
     if (createsWorkingFolder) {
-      points.put(working, Need.FOLDER);
+      mountPoints.put(working, Need.FOLDER);
     }
   }
 
   private boolean isMissing(Path folder) {
-    if (points.keySet().stream().anyMatch(point -> point.startsWith(folder))
+    if (mountPoints.keySet().stream().anyMatch(point -> point.startsWith(folder))
         || image.binds().stream().anyMatch(bind -> folder.startsWith(bind.path()))) {
       return false;
     }
     return folder.startsWith(ImageRoot.SCRATCH)
-        || (points.keySet().stream().noneMatch(folder::startsWith)
+        || (mountPoints.keySet().stream().noneMatch(folder::startsWith)
             && files.folder(folder).isEmpty());
   }
 
@@ -109,23 +109,24 @@ final class ImageMounts {
   }
 
   private void rebuild(Path folder, List<String> options) throws IOException {
-    Set<Path> onTheWay = new TreeSet<>();
+    Set<Path> leadingToMountPoints = new TreeSet<>();
     below(folder)
-        .forEach(point -> onTheWay.add(folder.resolve(point.getName(folder.getNameCount()))));
+        .forEach(point ->
+            leadingToMountPoints.add(folder.resolve(point.getName(folder.getNameCount()))));
     Optional<Path> real = files.folder(folder);
     if (real.isPresent()) {
       for (Path name : names(real.get())) {
-        if (!onTheWay.contains(folder.resolve(name))) {
-          options.addAll(show(real.get().resolve(name), folder.resolve(name)));
+        if (!leadingToMountPoints.contains(folder.resolve(name))) {
+          options.addAll(mountOptions(real.get().resolve(name), folder.resolve(name)));
         }
       }
     }
-    for (Path next : onTheWay) {
-      if (points.containsKey(next)) {
+    for (Path next : leadingToMountPoints) {
+      if (mountPoints.containsKey(next)) {
         continue;
       }
       if (has(next, Need.FOLDER) && below(next).allMatch(this::isReady)) {
-        options.addAll(show(next, next));
+        options.addAll(mountOptions(next, next));
       } else {
         options.addAll(List.of("--dir", next.toString()));
         rebuild(next, options);
@@ -134,11 +135,11 @@ final class ImageMounts {
   }
 
   private Stream<Path> below(Path folder) {
-    return points.keySet().stream().filter(point -> point.startsWith(folder));
+    return mountPoints.keySet().stream().filter(point -> point.startsWith(folder));
   }
 
   private boolean isReady(Path point) {
-    return has(point, points.getOrDefault(point, Need.FOLDER));
+    return has(point, mountPoints.getOrDefault(point, Need.FOLDER));
   }
 
   /// Whether the image has what is needed at a path, without a link on the way.
@@ -184,7 +185,7 @@ final class ImageMounts {
   /// Returns the options that make an entry of the image appear at `inside` in the sandbox.
   ///
   /// @param entry a path in the image, none of whose parent folders is a link
-  private List<String> show(Path entry, Path inside) throws IOException {
+  private List<String> mountOptions(Path entry, Path inside) throws IOException {
     requireExactName(entry.toString());
     Path host = files.onHost(entry);
     if (!entry.equals(inside)) {

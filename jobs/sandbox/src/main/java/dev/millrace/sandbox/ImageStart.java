@@ -19,7 +19,7 @@ final class ImageStart {
   static final String UNSET =
       "umask 022; unset HOME SHELL PWD OLDPWD SHLVL _ " + HostTools.VARIABLE;
 
-  private static final String CARRIER = "_v";
+  private static final String NEUTRAL_NAME_PREFIX = "_v";
 
   /// The script for the sandbox's first process. It stays alive to adopt orphans, and because the
   /// kernel gives process 1 no default signal handling. Its own standard error is closed, because
@@ -34,7 +34,8 @@ final class ImageStart {
   static Map<String, String> variables(SandboxRequest request) {
     Map<String, String> variables = new TreeMap<>();
     new TreeMap<>(request.environment())
-        .forEach((name, value) -> variables.put(CARRIER + variables.size(), name + "=" + value));
+        .forEach((name, value) ->
+            variables.put(NEUTRAL_NAME_PREFIX + variables.size(), name + "=" + value));
     variables.put("HOME", ImageRoot.SCRATCH);
     variables.put("SHELL", "/bin/sh");
     variables.put(HostTools.VARIABLE, HostTools.prefix());
@@ -44,7 +45,7 @@ final class ImageStart {
   /// The command of a sandbox that runs only this program.
   static List<String> firstProcess(SandboxRequest request) {
     return request.image().orElseThrow().supervisor().isEmpty()
-        ? shell(FIRST_PROCESS.formatted(enter(request)), request.command())
+        ? shell(FIRST_PROCESS.formatted(execScript(request)), request.command())
         : shell(FIRST_PROCESS.formatted("exec \"$@\""), supervised(request));
   }
 
@@ -52,21 +53,21 @@ final class ImageStart {
   /// program.
   static List<String> supervised(SandboxRequest request) {
     List<String> words = new ArrayList<>(request.image().orElseThrow().supervisor());
-    words.addAll(shell(enter(request), request.command()));
+    words.addAll(shell(execScript(request), request.command()));
     return words;
   }
 
   /// The script that restores the program's variables and executes its arguments.
-  private static String enter(SandboxRequest request) {
+  private static String execScript(SandboxRequest request) {
     int count = request.environment().size();
     if (count == 0) {
       return UNSET + "; exec \"$@\"";
     }
     return "set -- %s \"$@\"; %s %s; export %s; shift %s; exec \"$@\""
         .formatted(
-            numbered("\"$" + CARRIER + "%d\"", 0, count),
+            numbered("\"$" + NEUTRAL_NAME_PREFIX + "%d\"", 0, count),
             UNSET,
-            numbered(CARRIER + "%d", 0, count),
+            numbered(NEUTRAL_NAME_PREFIX + "%d", 0, count),
             numbered("\"${%d}\"", 1, count),
             count);
   }

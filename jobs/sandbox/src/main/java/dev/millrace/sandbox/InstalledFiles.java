@@ -40,7 +40,7 @@ final class InstalledFiles {
   private static final int OTHERS_ENTER = 0001;
 
   /// How long the list of files is cached. A newly installed program works after this time.
-  private static final long FRESH_NANOS = TimeUnit.SECONDS.toNanos(5);
+  private static final long CACHE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   /// A file, a link, or a whole folder that is exposed to sandboxes.
   ///
@@ -52,7 +52,7 @@ final class InstalledFiles {
   private final Clock clock;
 
   @GuardedBy("this")
-  private @Nullable List<ExposedPath> known;
+  private @Nullable List<ExposedPath> cached;
 
   @GuardedBy("this")
   private long foundNanos;
@@ -64,10 +64,10 @@ final class InstalledFiles {
   }
 
   synchronized List<ExposedPath> exposedPaths() {
-    List<ExposedPath> all = known;
-    if (all == null || clock.nanoTime() - foundNanos >= FRESH_NANOS) {
+    List<ExposedPath> all = cached;
+    if (all == null || clock.nanoTime() - foundNanos >= CACHE_NANOS) {
       all = find();
-      known = all;
+      cached = all;
       foundNanos = clock.nanoTime();
     }
     return all;

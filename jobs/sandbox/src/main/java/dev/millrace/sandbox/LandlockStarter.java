@@ -28,7 +28,7 @@ final class LandlockStarter implements ProgramStarter {
 
   /// Public information about the machine. The rest of `/proc` is excluded because it shows other
   /// users' command lines.
-  private static final List<String> MACHINE =
+  private static final List<String> PUBLIC_MACHINE_FILES =
       List.of(
           "/proc/cpuinfo",
           "/proc/meminfo",
@@ -85,7 +85,7 @@ final class LandlockStarter implements ProgramStarter {
     if (level() == SandboxLevel.RESTRICTED) {
       avoidDeniedPaths(request, paths, environment);
     }
-    Path orders =
+    Path startScript =
         folder.write(
             "orders",
             StartScript.orders(request, folder.scratch(), environment, paths.command())
@@ -93,7 +93,7 @@ final class LandlockStarter implements ProgramStarter {
     Launcher launcher = resources.launchers().take(cleanup);
     Cgroup group =
         PolledGroup.onDisk(cgroup, launcher.handle(), request.limits(), folder.scratch());
-    Process process = launch(launcher, request, folder, orders, cleanup);
+    Process process = launch(launcher, request, folder, startScript, cleanup);
     PolledGroup.preferAsOomVictim(process.pid());
     cgroup.limit(request.limits());
     join(cgroup, process);
@@ -132,11 +132,11 @@ final class LandlockStarter implements ProgramStarter {
       Launcher launcher,
       SandboxRequest request,
       RunFolder folder,
-      Path orders,
+      Path startScript,
       CleanupSteps cleanup)
       throws IOException {
     boolean relaxed = request.trust() == SandboxRequest.Trust.RELAXED;
-    List<String> readable = new ArrayList<>(MACHINE);
+    List<String> readable = new ArrayList<>(PUBLIC_MACHINE_FILES);
     readable.add(PythonSite.folder(shown).toString());
     Stream.concat(view.readable().stream(), folder.readable().stream())
         .forEach(path -> readable.add(path.toString()));
@@ -162,18 +162,18 @@ final class LandlockStarter implements ProgramStarter {
       List<ReusablePipe> pipes = List.of(pipe(spareEnds), pipe(spareEnds), pipe(spareEnds));
       Launch launch =
           new Launch(
-              StartScript.waiting(shell, List.of(), orders),
+              StartScript.waiting(shell, List.of(), startScript),
               pipes.stream().map(pipe -> pipe.path().toString()).toList(),
-              resources.facts().root() ? RunAs.OUTSIDE : Launch.SAME_USER,
+              resources.facts().root() ? RunAs.UNPRIVILEGED_HOST_ID : Launch.SAME_USER,
               landlockAbi,
               filter.toString(),
               readable,
               writable);
       return launcher.start(
           launch,
-          cleanup.close(pipes.get(0).openWriter()),
-          cleanup.close(pipes.get(1).openReader()),
-          cleanup.close(pipes.get(2).openReader()));
+          cleanup.closeLater(pipes.get(0).openWriter()),
+          cleanup.closeLater(pipes.get(1).openReader()),
+          cleanup.closeLater(pipes.get(2).openReader()));
     } finally {
       spareEnds.run();
     }
@@ -182,7 +182,7 @@ final class LandlockStarter implements ProgramStarter {
   private ReusablePipe pipe(CleanupSteps cleanup) throws IOException {
     ReusablePipe pipe = new ReusablePipe(PIPE_BYTES, cleanup);
     if (resources.facts().root()) { // Only the owner of a pipe can open it as /dev/stdin.
-      Files.setAttribute(pipe.path(), "unix:uid", RunAs.OUTSIDE);
+      Files.setAttribute(pipe.path(), "unix:uid", RunAs.UNPRIVILEGED_HOST_ID);
     }
     return pipe;
   }

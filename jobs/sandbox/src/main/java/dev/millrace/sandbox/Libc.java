@@ -27,7 +27,7 @@ final class Libc {
   private static final MethodHandle PIPE =
       function("pipe2", FunctionDescriptor.of(JAVA_INT, ADDRESS, JAVA_INT));
   private static final MethodHandle CLOSE = function("close", FunctionDescriptor.ofVoid(JAVA_INT));
-  private static final MethodHandle CONTROL =
+  private static final MethodHandle FCNTL =
       function(
           "fcntl",
           FunctionDescriptor.ofVoid(JAVA_INT, JAVA_INT, JAVA_INT),
@@ -67,7 +67,7 @@ final class Libc {
       if ((int) PIPE.invokeExact(ends, O_CLOEXEC) == 0) {
         int reading = ends.getAtIndex(JAVA_INT, 0);
         close(ends.getAtIndex(JAVA_INT, 1));
-        CONTROL.invokeExact(reading, F_SETPIPE_SZ, capacityBytes);
+        FCNTL.invokeExact(reading, F_SETPIPE_SZ, capacityBytes);
         return reading;
       }
     } catch (Throwable e) {

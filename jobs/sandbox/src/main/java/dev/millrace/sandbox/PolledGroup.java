@@ -40,7 +40,7 @@ final class PolledGroup implements Cgroup {
   private final Cgroup cgroup;
   private final ProcessHandle root;
   private final SandboxLimits limits;
-  private final List<String> inMemory;
+  private final List<String> inMemoryMounts;
   private final Optional<Path> onDisk;
   private final long earlierCpuNanos;
 
@@ -63,12 +63,12 @@ final class PolledGroup implements Cgroup {
       Cgroup cgroup,
       ProcessHandle root,
       SandboxLimits limits,
-      List<String> inMemory,
+      List<String> inMemoryMounts,
       Optional<Path> onDisk) {
     this.cgroup = cgroup;
     this.root = root;
     this.limits = limits;
-    this.inMemory = inMemory;
+    this.inMemoryMounts = inMemoryMounts;
     this.onDisk = onDisk;
     this.earlierCpuNanos = reapedCpuNanos(root);
   }
@@ -137,7 +137,7 @@ final class PolledGroup implements Cgroup {
       return Cause.OUT_OF_PROCESSES;
     }
     long fileBytes = 0;
-    for (String mount : inMemory) {
+    for (String mount : inMemoryMounts) {
       long usedBytes = members.isEmpty() ? 0 : usedBytes(members.getLast(), mount);
       if (mount.equals("/tmp") && usedBytes > limits.scratchBytes()) {
         return Cause.OUT_OF_SCRATCH;

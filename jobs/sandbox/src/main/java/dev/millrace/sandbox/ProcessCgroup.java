@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 /// A cgroup with which a volunteer process (one that donates a PC's spare CPU time) limits its own
 /// CPU and memory use. It doesn't require root if the machine lets users create cgroups.
 public final class ProcessCgroup implements AutoCloseable {
-  private static final int THREADS = 4096;
+  private static final int MAX_THREADS = 4096;
   private static final String NAME = "millrace-volunteer";
 
   private final ProcessStarter starter = new ProcessStarter();
@@ -33,7 +33,7 @@ public final class ProcessCgroup implements AutoCloseable {
   public static ProcessCgroup enter(double cores, long memoryBytes) {
     var own = new ProcessCgroup();
     try {
-      own.join(new SandboxLimits(memoryBytes, THREADS, cores, memoryBytes, Long.MAX_VALUE));
+      own.join(new SandboxLimits(memoryBytes, MAX_THREADS, cores, memoryBytes, Long.MAX_VALUE));
     } catch (IOException | MillraceException _) {
       own.close();
     }
@@ -43,12 +43,12 @@ public final class ProcessCgroup implements AutoCloseable {
   private void join(SandboxLimits limits) throws IOException {
     // Nothing may stay on the disk, so the list of folders is not kept.
     // house: it holds the names of control groups
-    Path noted = Files.createTempFile(NAME, "");
+    Path folderListFile = Files.createTempFile(NAME, "");
     CgroupFactory cgroupFactory;
     try {
-      cgroupFactory = new CgroupFinder(facts, scopes, noted, NAME).open();
+      cgroupFactory = new CgroupFinder(facts, scopes, folderListFile, NAME).open();
     } finally {
-      Files.deleteIfExists(noted);
+      Files.deleteIfExists(folderListFile);
     }
     Cgroup made = cgroupFactory.make(Long.toString(facts.process()));
     cgroup = Optional.of(made);
@@ -56,7 +56,7 @@ public final class ProcessCgroup implements AutoCloseable {
     for (Path file : made.joins()) {
       Path folder = Objects.requireNonNull(file.getParent());
       Path base = Objects.requireNonNull(folder.getParent());
-      removeRemains(base);
+      removeLeftovers(base);
       Path leaf = base.resolveSibling(CgroupsV2.SUPERVISOR);
       joined.put(folder, Files.isDirectory(leaf) ? leaf : base.resolve(".."));
       CgroupFiles.write(file, facts.process());
@@ -65,7 +65,7 @@ public final class ProcessCgroup implements AutoCloseable {
   }
 
   /// Removes the empty groups of processes that were killed.
-  private static void removeRemains(Path base) throws IOException {
+  private static void removeLeftovers(Path base) throws IOException {
     try (Stream<Path> entries = Files.list(base)) {
       entries
           .filter(entry -> String.valueOf(entry.getFileName()).matches("[0-9]+"))

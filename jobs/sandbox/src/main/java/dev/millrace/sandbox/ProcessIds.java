@@ -47,7 +47,7 @@ final class ProcessIds {
   /// Sets the next id in a sandbox. A failure is logged once, and the sandbox can still be used.
   ///
   /// @param firstProcess the folder in `/proc` of the sandbox's only process
-  void vary(Path firstProcess) {
+  void setNextPid(Path firstProcess) {
     CleanupSteps descriptors = new CleanupSteps();
     try {
       Process nsenter =

@@ -73,7 +73,7 @@ public final class RealPaths {
     }
     Path alias =
         Files.createSymbolicLink(Path.of("/tmp/millrace-" + RunFolder.randomName()), folder);
-    cleanup.remove(alias);
+    cleanup.deleteLater(alias);
     return alias;
   }
 
@@ -120,37 +120,42 @@ public final class RealPaths {
   }
 
   List<String> command() {
-    return request.command().stream().map(this::word).toList();
+    return request.command().stream().map(this::rewriteWord).toList();
   }
 
   Map<String, String> environment() {
     Map<String, String> environment = new HashMap<>(SandboxRequest.standardEnvironment());
-    environment.replaceAll((_, value) -> value.equals("/tmp") ? scratch.toString() : word(value));
-    request.environment().forEach((name, value) -> environment.put(name, variable(name, value)));
+    environment.replaceAll(
+        (_, value) -> value.equals("/tmp") ? scratch.toString() : rewriteWord(value));
+    request
+        .environment()
+        .forEach((name, value) -> environment.put(name, rewriteVariable(name, value)));
     return environment;
   }
 
-  private String variable(String name, String value) {
+  private String rewriteVariable(String name, String value) {
     if (name.equals(INPUT_LABEL)) {
       return value;
     }
     if (name.endsWith("PATH")) {
-      return Stream.of(value.split(":", -1)).map(this::word).collect(Collectors.joining(":"));
+      return Stream.of(value.split(":", -1))
+          .map(this::rewriteWord)
+          .collect(Collectors.joining(":"));
     }
     for (ReadOnlyFolder view : request.folders()) {
       if (name.startsWith("MILLRACE_") && isWithin(value, view.inside())) {
         return view.host() + value.substring(view.inside().length());
       }
     }
-    return text(value);
+    return rewriteText(value);
   }
 
-  private String word(String word) {
+  private String rewriteWord(String word) {
     if (request.software().isPresent() && isWithin(word, EnvironmentFolder.INSIDE)) {
       return request.software().get().host()
-          + text(word.substring(EnvironmentFolder.INSIDE.length()));
+          + rewriteText(word.substring(EnvironmentFolder.INSIDE.length()));
     }
-    String replaced = text(word);
+    String replaced = rewriteText(word);
     if (isWithin(word, "/out")) {
       return scratch + replaced;
     }
@@ -159,7 +164,7 @@ public final class RealPaths {
         : replaced;
   }
 
-  private String text(String text) {
+  private String rewriteText(String text) {
     return ownFile.matcher(text).replaceAll(root + "$0");
   }
 

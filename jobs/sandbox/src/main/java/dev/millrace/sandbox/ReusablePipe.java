@@ -19,7 +19,7 @@ import java.nio.file.StandardOpenOption;
 /// would wait for another writer.
 final class ReusablePipe {
   private final Path path;
-  private final FileInputStream rest;
+  private final FileInputStream drainReader;
 
   /// @param cleanup collects the cleanup actions that close the pipe
   ReusablePipe(int capacityBytes, CleanupSteps cleanup) throws IOException {
@@ -27,7 +27,7 @@ final class ReusablePipe {
     cleanup.add(() -> Libc.close(descriptor));
     this.path = Path.of("/proc/self").toRealPath().resolve("fd/" + descriptor);
     // house: a channel can't say how many bytes a pipe holds
-    this.rest = cleanup.close(new FileInputStream(path.toFile()));
+    this.drainReader = cleanup.closeLater(new FileInputStream(path.toFile()));
   }
 
   /// The name under which this user's processes can open the pipe.
@@ -59,8 +59,8 @@ final class ReusablePipe {
 
   /// Drops the bytes that no one has read.
   void drain() throws IOException {
-    for (int left = rest.available(); left > 0; left = rest.available()) {
-      var _ = rest.read(new byte[left]);
+    for (int left = drainReader.available(); left > 0; left = drainReader.available()) {
+      var _ = drainReader.read(new byte[left]);
     }
   }
 }

@@ -50,7 +50,7 @@ final class ReusableSandbox implements AutoCloseable {
 
   /// The exit statuses after which the sandbox may be reused. Tools such as `grep` exit with 1 when
   /// nothing is wrong.
-  private static final Set<String> USUAL_STATUSES = Set.of("0", "1");
+  private static final Set<String> REUSABLE_STATUSES = Set.of("0", "1");
 
   private static final String INIT = CommandWrapper.FOR_INIT + StartScript.resource("init.sh");
 
@@ -59,7 +59,7 @@ final class ReusableSandbox implements AutoCloseable {
   private final BufferedReader statuses;
   private final Path firstProcess;
   private final KernelFiles proc;
-  private final SandboxState unused;
+  private final SandboxState initialState;
 
   @GuardedBy("this")
   private final CleanupSteps cleanup;
@@ -86,14 +86,14 @@ final class ReusableSandbox implements AutoCloseable {
         bubblewrapStarter.startInit(request, pipes.stream().map(ReusablePipe::path).toList());
     cleanup.add(supervised::close);
     this.statuses = new BufferedReader(new InputStreamReader(supervised.stdout(), UTF_8));
-    tell(INIT);
+    sendToInit(INIT);
     if (statuses.readLine() == null) {
       throw new IOException("its first process has ended: " + supervised.await());
     }
     this.firstProcess = supervised.firstProcess();
     bubblewrapStarter.varyIds(firstProcess);
-    this.proc = cleanup.close(new KernelFiles());
-    this.unused = SandboxState.read(firstProcess, pipes, proc);
+    this.proc = cleanup.closeLater(new KernelFiles());
+    this.initialState = SandboxState.read(firstProcess, pipes, proc);
   }
 
   private static int inputPipeBytes(CleanupSteps cleanup) {
@@ -133,7 +133,7 @@ final class ReusableSandbox implements AutoCloseable {
     Run run = streams.orUndo(() -> new Run(streams));
     current = run;
     runs++;
-    tell(StartScript.run(request, wrapper));
+    sendToInit(StartScript.run(request, wrapper));
     return Optional.of(run);
   }
 
@@ -141,7 +141,7 @@ final class ReusableSandbox implements AutoCloseable {
     return ended;
   }
 
-  private void tell(String commands) {
+  private void sendToInit(String commands) {
     try {
       supervised.stdin().write(commands.getBytes(UTF_8));
       supervised.stdin().flush();
@@ -166,20 +166,20 @@ final class ReusableSandbox implements AutoCloseable {
   /// with that status. The run then ends exactly like a program that has its own sandbox.
   private synchronized void finish(String status) {
     if (current != null
-        && USUAL_STATUSES.contains(status)
+        && REUSABLE_STATUSES.contains(status)
         && runs < MAX_RUNS
         && isClean()
         && supervised.restartTime(IDLE_MILLIS)) {
       current.finish(Optional.of(new SandboxEnd.Exited(Integer.parseInt(status))));
     } else {
-      tell("exit " + status + "\n");
+      sendToInit("exit " + status + "\n");
     }
   }
 
   private boolean isClean() {
     try {
       return !supervised.hasReachedLimit()
-          && SandboxState.read(firstProcess, pipes, proc).equals(unused);
+          && SandboxState.read(firstProcess, pipes, proc).equals(initialState);
     } catch (IOException | DirectoryIteratorException _) {
       return false;
     }
@@ -252,14 +252,14 @@ final class ReusableSandbox implements AutoCloseable {
     Run(CleanupSteps streams) throws IOException {
       this.streams = streams;
       streams.add(writers);
-      this.stdin = writers.close(pipes.get(0).openWriter());
+      this.stdin = writers.closeLater(pipes.get(0).openWriter());
       this.stdout = output(pipes.get(1));
       this.stderr = output(pipes.get(2));
     }
 
     private InputStream output(ReusablePipe pipe) throws IOException {
-      writers.close(pipe.openWriter());
-      return streams.close(pipe.openReader());
+      writers.closeLater(pipe.openWriter());
+      return streams.closeLater(pipe.openReader());
     }
 
     void finish(Optional<SandboxEnd> how) {
@@ -292,8 +292,8 @@ final class ReusableSandbox implements AutoCloseable {
     }
 
     @Override
-    public List<String> awaitBackground(BooleanSupplier outputWaits) {
-      return new BackgroundProcesses(supervised, end::isDone, outputWaits).await();
+    public List<String> awaitBackground(BooleanSupplier outputIsBlocked) {
+      return new BackgroundProcesses(supervised, end::isDone, outputIsBlocked).await();
     }
 
     @Override

@@ -25,11 +25,11 @@ import java.util.stream.Stream;
 final class RunFolder {
   /// The suffix of the parent folder of all run folders, which is next to the folder of the
   /// [ExposedFiles].
-  static final String PARENT = "-runs";
+  static final String PARENT_SUFFIX = "-runs";
 
   /// The path of a socket has at most 107 bytes, and Python's `multiprocessing` adds 32 to
   /// `TMPDIR`.
-  private static final int MAX_SCRATCH_BYTES = 75;
+  private static final int MAX_SCRATCH_PATH_BYTES = 75;
 
   /// Where the scratch space is if its usual path is too long. `tmp` is then a link to it.
   private static final Path SHORT_PARENT = Path.of("/var/tmp");
@@ -55,13 +55,14 @@ final class RunFolder {
       CleanupSteps cleanup)
       throws IOException {
     this.shown = shown;
-    this.path = shown.sibling(PARENT).resolve(level == SandboxLevel.NONE ? name : randomName());
+    this.path =
+        shown.sibling(PARENT_SUFFIX).resolve(level == SandboxLevel.NONE ? name : randomName());
     cleanup.add(() -> remove(path));
     createFolder(path.resolve("program"));
     readable.add(path);
     this.scratch = createScratch(path.resolve(SCRATCH), level);
-    shown.handOver(scratch);
-    shown.handOver(Files.createDirectory(scratch().resolve("out")));
+    shown.giveToSandboxUser(scratch);
+    shown.giveToSandboxUser(Files.createDirectory(scratch().resolve("out")));
     for (ReadOnlyFile file : request.files()) {
       Path source = shown.show(file.host(), file.folder());
       cleanup.add(() -> shown.release(source));
@@ -73,7 +74,7 @@ final class RunFolder {
 
   private static Path createScratch(Path usual, SandboxLevel level) throws IOException {
     if (level != SandboxLevel.NONE
-        || usual.toString().getBytes(UTF_8).length <= MAX_SCRATCH_BYTES
+        || usual.toString().getBytes(UTF_8).length <= MAX_SCRATCH_PATH_BYTES
         || !Files.isWritable(SHORT_PARENT)) {
       return Files.createDirectory(usual);
     }
@@ -86,7 +87,7 @@ final class RunFolder {
 
   /// Removes the folders of all runs, including those that a killed node left.
   static void removeAll(ExposedFiles shown) {
-    Path parent = Path.of(shown.folder() + PARENT);
+    Path parent = Path.of(shown.folder() + PARENT_SUFFIX);
     for (String name : Objects.requireNonNullElse(parent.toFile().list(), new String[0])) {
       remove(parent.resolve(name));
     }

@@ -28,9 +28,10 @@ public interface RunningProgram extends AutoCloseable {
   /// other processes have exited or are idle, and lets the script continue. Returns early if the
   /// program ends.
   ///
-  /// @param outputWaits whether the caller is currently holding up the program's standard output
+  /// @param outputIsBlocked whether the caller is currently holding up the program's standard
+  ///   output
   /// @return the names of the idle processes, which were killed
-  default List<String> awaitBackground(BooleanSupplier outputWaits) {
+  default List<String> awaitBackground(BooleanSupplier outputIsBlocked) {
     return List.of();
   }
 

@@ -64,7 +64,7 @@ public interface Sandbox {
   /// programs.
   ///
   /// @param tool a name, or an absolute path
-  default Optional<Path> hidden(String tool) {
+  default Optional<Path> findHiddenTool(String tool) {
     return Optional.empty();
   }
 }

@@ -9,7 +9,7 @@ final class SandboxAdvice {
       "apt install bubblewrap (Fedora: dnf install bubblewrap; Arch: pacman -S bubblewrap)";
   static final String INSTALL_UTIL_LINUX =
       "apt install util-linux (elsewhere: the package that has setpriv)";
-  static final String REPORT =
+  static final String UPDATE_OR_REPORT =
       "update bubblewrap and the kernel; if the problem persists, report it with both versions";
   static final String NO_REUSE =
       "no action is needed: each task gets a new sandbox, which only slows down short tasks";
@@ -60,44 +60,45 @@ final class SandboxAdvice {
 
   /// Whether bubblewrap's error message shows that the machine doesn't allow namespaces. Only then
   /// may Millrace fall back to a weaker sandbox level.
-  static boolean lacksNamespaces(String why, MachineFacts facts) {
-    return SET_UP_STEP.matcher(why).matches() && !namespaces(why, facts).equals(REPORT);
+  static boolean lacksNamespaces(String stderr, MachineFacts facts) {
+    return SET_UP_STEP.matcher(stderr).matches()
+        && !namespaces(stderr, facts).equals(UPDATE_OR_REPORT);
   }
 
   /// Returns the advice for a self-test that did not finish.
   ///
   /// @param end how the test's program ended
   static String untested(SandboxEnd end) {
-    return end instanceof SandboxEnd.OutOfTime ? BUSY : REPORT;
+    return end instanceof SandboxEnd.OutOfTime ? BUSY : UPDATE_OR_REPORT;
   }
 
   /// The advice for a sandbox that could not be set up.
   ///
-  /// @param why the error message of bubblewrap
-  static String namespaces(String why, MachineFacts facts) {
+  /// @param stderr the error message of bubblewrap
+  static String namespaces(String stderr, MachineFacts facts) {
     if (facts.setting(COUNT_SETTING).filter("0"::equals).isPresent()) {
       return "as root: sysctl -w user.max_user_namespaces=10000, and make it permanent in /etc/sysctl.d";
     }
     if (facts.setting(CLONE_SETTING).filter("0"::equals).isPresent()) {
       return "as root: sysctl -w kernel.unprivileged_userns_clone=1, and make it permanent in /etc/sysctl.d";
     }
-    if (why.contains("Unknown option")) {
+    if (stderr.contains("Unknown option")) {
       return NEWER_BUBBLEWRAP;
     }
-    // house: bubblewrap gives only words, and never translates them
-    boolean denied = why.contains("Permission denied") || why.contains("not permitted");
+    // house: bubblewrap reports the cause only as text, which it never translates
+    boolean denied = stderr.contains("Permission denied") || stderr.contains("not permitted");
     if (denied && facts.setting(APPARMOR_SETTING).filter("1"::equals).isPresent()) {
       return APPARMOR;
     }
-    // house: the words of bubblewrap again
-    if (why.contains("ENOSPC") || why.contains("No space left on device")) {
+    // house: bubblewrap reports this cause only as text too
+    if (stderr.contains("ENOSPC") || stderr.contains("No space left on device")) {
       return "user namespaces are used up or forbidden: as root: sysctl -w user.max_user_namespaces=10000, and make it permanent in /etc/sysctl.d";
     }
-    if (why.contains("No permissions to creat")
-        || why.contains("does not support user namespaces")) {
+    if (stderr.contains("No permissions to creat")
+        || stderr.contains("does not support user namespaces")) {
       return "the kernel or a container forbids user namespaces to this user: as root: sysctl -w kernel.unprivileged_userns_clone=1\nif the node runs in a container, start that with "
           + CONTAINER_OPTIONS;
     }
-    return denied || why.contains("mount proc") ? CONTAINER : REPORT;
+    return denied || stderr.contains("mount proc") ? CONTAINER : UPDATE_OR_REPORT;
   }
 }

@@ -32,7 +32,7 @@ final class SandboxPool {
     static Key of(String job, SandboxRequest request) {
       return new Key(
           job,
-          request.withOnly(List.of("sh")),
+          request.withCommandAndDefaultVariables(List.of("sh")),
           request.files().stream()
               .map(file -> ExposedFiles.requireFileIdentity(file.host(), file.folder()))
               .toList());

@@ -51,11 +51,13 @@ public record SandboxReport(SandboxLevel level, List<Property> properties) {
   static SandboxReport stoppedAt(List<Property> known, Property missing) {
     List<Property> all = new ArrayList<>(known);
     all.add(missing);
-    for (IsolationProperty trait : IsolationProperty.values()) {
-      if (all.stream().noneMatch(property -> property.name().equals(trait.title()))) {
+    for (IsolationProperty isolationProperty : IsolationProperty.values()) {
+      if (all.stream().noneMatch(property -> property.name().equals(isolationProperty.title()))) {
         all.add(
             Property.missing(
-                trait.title(), "not tested", "see '" + missing.name() + "', then test again"));
+                isolationProperty.title(),
+                "not tested",
+                "see '" + missing.name() + "', then test again"));
       }
     }
     return new SandboxReport(all);
@@ -80,9 +82,10 @@ public record SandboxReport(SandboxLevel level, List<Property> properties) {
     }
   }
 
-  boolean holds(IsolationProperty trait) {
+  boolean holds(IsolationProperty isolationProperty) {
     return properties.stream()
-        .anyMatch(property -> property.holds() && property.name().equals(trait.title()));
+        .anyMatch(
+            property -> property.holds() && property.name().equals(isolationProperty.title()));
   }
 
   private static boolean refuses(Property property) {

@@ -43,7 +43,7 @@ public record SandboxRequest(
 
   /// The most characters in command, environment and paths together. This is well below the
   /// kernel's limit.
-  private static final int MAX_WORD_CHARACTERS = 512 * 1024;
+  private static final int MAX_TOTAL_CHARACTERS = 512 * 1024;
 
   private static final String TOO_LONG =
       "more than the " + MAX_WORD_BYTES + " bytes that the system allows";
@@ -81,7 +81,7 @@ public record SandboxRequest(
         "binds together with other files or folders");
     long characters = 0;
     for (String word : command) {
-      characters += checked("command", word);
+      characters += checkedLength("command", word);
     }
     for (Map.Entry<String, String> variable : environment.entrySet()) {
       String name = variable.getKey();
@@ -91,17 +91,17 @@ public record SandboxRequest(
             "not a valid name of a variable",
             "use letters, digits and _");
       }
-      characters += name.length() + checked("variable '" + name + "'", variable.getValue());
+      characters += name.length() + checkedLength("variable '" + name + "'", variable.getValue());
       if (name.length() + 1 + variable.getValue().getBytes(UTF_8).length > MAX_WORD_BYTES) {
         throw refused("variable '" + name + "'", TOO_LONG, "shorten it");
       }
     }
     checkFiles(files);
-    if (characters > MAX_WORD_CHARACTERS) {
+    if (characters > MAX_TOTAL_CHARACTERS) {
       throw refused(
           "command",
           "with its environment it has " + characters + " characters",
-          "give at most " + MAX_WORD_CHARACTERS + ", and the rest by standard input");
+          "give at most " + MAX_TOTAL_CHARACTERS + ", and the rest by standard input");
     }
   }
 
@@ -157,7 +157,7 @@ public record SandboxRequest(
   }
 
   /// Returns this request with another command, and with only the standard variables.
-  SandboxRequest withOnly(List<String> otherCommand) {
+  SandboxRequest withCommandAndDefaultVariables(List<String> otherCommand) {
     return new SandboxRequest(
         otherCommand, Map.of(), files, limits, trust, folders, software, image);
   }
@@ -201,7 +201,7 @@ public record SandboxRequest(
         "MILLRACE_OUT", "/out");
   }
 
-  private static int checked(String what, String text) {
+  private static int checkedLength(String what, String text) {
     if (text.indexOf('\0') >= 0) {
       throw refused(what, "it contains a NUL character", "remove it");
     }

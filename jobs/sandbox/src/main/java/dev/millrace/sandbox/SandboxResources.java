@@ -51,7 +51,7 @@ final class SandboxResources implements AutoCloseable {
   private final ProcessStarter starter = new ProcessStarter();
   private final LauncherPool launchers = new LauncherPool(starter);
   private final Set<SupervisedProcess> supervisedProcesses = ConcurrentHashMap.newKeySet();
-  private final AtomicLong names = new AtomicLong();
+  private final AtomicLong attemptCounter = new AtomicLong();
 
   @GuardedBy("this")
   private @Nullable WarmShells shells;
@@ -74,7 +74,7 @@ final class SandboxResources implements AutoCloseable {
     String name = groupsName(folder);
     this.scopes = new SystemdScopes(facts, starter, name);
     this.finder = new CgroupFinder(facts, scopes, folder.resolve("groups"), name);
-    finder.removeRemains();
+    finder.removeLeftovers();
     this.shown = openShown();
     shown.ifPresent(RunFolder::removeAll);
     this.scratch = shown.map(files -> new ScratchLocation(files, disk));
@@ -241,7 +241,7 @@ final class SandboxResources implements AutoCloseable {
   <T> T prepare(Preparation<T> preparation) {
     CleanupSteps cleanup = new CleanupSteps();
     return cleanup.orUndo(() -> {
-      String name = "a" + names.incrementAndGet();
+      String name = "a" + attemptCounter.incrementAndGet();
       Cgroup cgroup = cgroupFactory().make(name);
       cleanup.add(cgroup::remove);
       return preparation.make(name, cgroup, cleanup);
@@ -293,13 +293,13 @@ final class SandboxResources implements AutoCloseable {
     starter.close();
     shown.ifPresent(RunFolder::removeAll);
     scratch.ifPresent(ScratchLocation::clear);
-    boolean cleared = environments.map(EnvironmentsDirectory::clear).orElse(true);
+    boolean environmentsRemoved = environments.map(EnvironmentsDirectory::clear).orElse(true);
     shown.ifPresent(ExposedFiles::close);
     try {
       closeGroups();
       Files.deleteIfExists(filter());
       Files.deleteIfExists(attemptsFolder());
-      if (cleared) { // Otherwise keep the folder, so that the next start cleans up.
+      if (environmentsRemoved) { // Otherwise keep the folder, so that the next start cleans up.
         Files.deleteIfExists(folder);
       }
     } catch (IOException e) {

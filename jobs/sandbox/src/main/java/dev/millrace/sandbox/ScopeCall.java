@@ -26,14 +26,15 @@ final class ScopeCall {
   /// @param unit the name of the scope
   /// @param process the id of the first process in the scope
   /// @param group this process's cgroup, as a path in the kernel's hierarchy
-  /// @param limits returns the contents of a named file of that cgroup, such as `memory.max`
+  /// @param readCgroupFile returns the contents of a named file of that cgroup, such as
+  ///   `memory.max`
   static List<String> words(
       Path busctl,
       ScopePlan plan,
       String unit,
       long process,
       Path group,
-      UnaryOperator<String> limits) {
+      UnaryOperator<String> readCgroupFile) {
     ScopeCall call = new ScopeCall();
     call.property("Description", "s", "Programs run by Millrace");
     call.property("PIDs", "au", "1", Long.toString(process));
@@ -42,13 +43,14 @@ final class ScopeCall {
     if (plan != ScopePlan.USER_MOVED) {
       slice(group).ifPresent(slice -> call.property("Slice", "s", slice));
     }
-    call.limit("MemoryMax", limits.apply("memory.max"));
-    call.limit("MemoryHigh", limits.apply("memory.high"));
-    call.limit("MemorySwapMax", limits.apply("memory.swap.max"));
-    call.limit("TasksMax", limits.apply("pids.max"));
-    call.processors(limits.apply("cpu.max"));
+    call.limit("MemoryMax", readCgroupFile.apply("memory.max"));
+    call.limit("MemoryHigh", readCgroupFile.apply("memory.high"));
+    call.limit("MemorySwapMax", readCgroupFile.apply("memory.swap.max"));
+    call.limit("TasksMax", readCgroupFile.apply("pids.max"));
+    call.addCpuQuota(readCgroupFile.apply("cpu.max"));
     List<String> words = new ArrayList<>();
-    words.addAll(List.of(busctl.toString(), plan.ofUser() ? "--user" : "--system", "--quiet"));
+    words.addAll(
+        List.of(busctl.toString(), plan.usesUserManager() ? "--user" : "--system", "--quiet"));
     words.addAll(List.of("call", SERVICE, OBJECT, SERVICE + ".Manager", "StartTransientUnit"));
     words.addAll(List.of("ssa(sv)a(sa(sv))", unit, "fail"));
     words.add(Integer.toString(call.properties.size()));
@@ -84,7 +86,7 @@ final class ScopeCall {
   /// Adds the CPU quota.
   ///
   /// @param value the content of `cpu.max`: the quota and the period, in microseconds
-  private void processors(String value) {
+  private void addCpuQuota(String value) {
     if (value.matches("[0-9]+ [1-9][0-9]*")) {
       int space = value.indexOf(' ');
       long quota = Long.parseLong(value.substring(0, space));

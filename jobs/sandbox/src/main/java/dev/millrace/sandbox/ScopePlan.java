@@ -38,7 +38,7 @@ enum ScopePlan {
     return group.toString().endsWith(".scope") ? USER_MOVED : NONE;
   }
 
-  boolean ofUser() {
+  boolean usesUserManager() {
     return this != SYSTEM_BESIDE;
   }
 }

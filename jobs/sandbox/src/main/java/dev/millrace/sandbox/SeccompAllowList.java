@@ -122,15 +122,16 @@ final class SeccompAllowList {
       case OPEN_AT -> open(call, ARGUMENT_2);
       case TRUNCATE -> always(call, landlockAbi >= TRUNCATE_ABI ? ALLOW : DENIED);
       case FALLOCATE ->
-          filter.forArgument(call, ARGUMENT_1, new int[] {0}, ALLOW, ERRNO | EOPNOTSUPP);
-      case FCNTL -> filter.forArgument(call, ARGUMENT_1, FCNTL_COMMANDS, ALLOW, DENIED);
-      case IOCTL -> filter.forArgument(call, ARGUMENT_1, IOCTL_REQUESTS, ALLOW, ERRNO | ENOTTY);
+          filter.addArgumentCheck(call, ARGUMENT_1, new int[] {0}, ALLOW, ERRNO | EOPNOTSUPP);
+      case FCNTL -> filter.addArgumentCheck(call, ARGUMENT_1, FCNTL_COMMANDS, ALLOW, DENIED);
+      case IOCTL ->
+          filter.addArgumentCheck(call, ARGUMENT_1, IOCTL_REQUESTS, ALLOW, ERRNO | ENOTTY);
       case SOCKET_PAIR -> socketPair(call);
       case PRIORITY -> ownPriority(call);
-      case SELF -> filter.forArgument(call, ARGUMENT_0, new int[] {0}, ALLOW, DENIED);
+      case SELF -> filter.addArgumentCheck(call, ARGUMENT_0, new int[] {0}, ALLOW, DENIED);
       // Process -1 stands for every process of the user.
       case SIGNAL ->
-          filter.forArgument(
+          filter.addArgumentCheck(
               call,
               ARGUMENT_0,
               new int[] {-1},

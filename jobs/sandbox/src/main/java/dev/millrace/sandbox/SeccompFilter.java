@@ -60,7 +60,7 @@ final class SeccompFilter {
   static final int ARGUMENT_2 = 32;
   private static final int TIOCSTI = 0x5412;
   private static final int TIOCLINUX = 0x541C;
-  private static final int[] FAMILIES = {1, 2, 10, 16};
+  private static final int[] ALLOWED_SOCKET_FAMILIES = {1, 2, 10, 16};
   private static final int LONGEST_JUMP = 255;
 
   private record Instruction(int code, int ifTrue, int ifFalse, int operand) {}
@@ -112,8 +112,13 @@ final class SeccompFilter {
   }
 
   private void writeDenyList(Architecture architecture) {
-    forArgument(architecture.socketCall(), ARGUMENT_0, FAMILIES, ALLOW, ERRNO | EAFNOSUPPORT);
-    forArgument(
+    addArgumentCheck(
+        architecture.socketCall(),
+        ARGUMENT_0,
+        ALLOWED_SOCKET_FAMILIES,
+        ALLOW,
+        ERRNO | EAFNOSUPPORT);
+    addArgumentCheck(
         architecture.ioctlCall(), ARGUMENT_1, new int[] {TIOCSTI, TIOCLINUX}, ERRNO | EPERM, ALLOW);
     int[] denied =
         Stream.of(DeniedCall.values())
@@ -130,14 +135,15 @@ final class SeccompFilter {
 
   /// Adds a check for the call `number`: one result when the argument is among `values`, another
   /// when it isn't. Any other call continues with the next check.
-  void forArgument(int number, int argument, int[] values, int among, int notAmong) {
+  void addArgumentCheck(
+      int number, int argument, int[] values, int resultIfMatch, int resultOtherwise) {
     jump(JUMP_EQUAL, number, 0, values.length + 3);
     add(LOAD_WORD, argument);
     for (int i = 0; i < values.length; i++) {
       jump(JUMP_EQUAL, values[i], values.length - i, 0);
     }
-    add(RETURN, notAmong);
-    add(RETURN, among);
+    add(RETURN, resultOtherwise);
+    add(RETURN, resultIfMatch);
   }
 
   void add(int code, int operand) {

@@ -34,16 +34,16 @@ final class SelfTest {
   /// The time limit that stops a test run that hangs.
   private static final int HANG_MILLIS = 120_000;
 
-  private static final SandboxLimits LOOK =
+  private static final SandboxLimits PROBE_LIMITS =
       new SandboxLimits(64 * ByteUnits.MIB, 32, 4, ByteUnits.MIB, HANG_MILLIS);
-  private static final SandboxLimits MEMORY =
+  private static final SandboxLimits MEMORY_TEST_LIMITS =
       new SandboxLimits(32 * ByteUnits.MIB, 32, 4, ByteUnits.MIB, HANG_MILLIS);
 
   /// The limits for the CPU test. The program is throttled, so it doesn't have to finish.
-  private static final SandboxLimits PROCESSOR =
+  private static final SandboxLimits CPU_TEST_LIMITS =
       new SandboxLimits(32 * ByteUnits.MIB, 8, 0.03, ByteUnits.MIB, 10_000);
 
-  private static final SandboxLimits KILL =
+  private static final SandboxLimits KILL_TEST_LIMITS =
       new SandboxLimits(32 * ByteUnits.MIB, 16, 4, ByteUnits.MIB, HANG_MILLIS);
 
   private static final int MAX_PROCESSES = 12;
@@ -73,7 +73,7 @@ final class SelfTest {
   private static final String BURN =
       "burn() { i=0; while [ $i -lt 5000 ]; do i=$((i + 1)); done; }; burn & burn; wait";
 
-  private static final String HIDE =
+  private static final String ESCAPE_SESSION =
       "setsid sh -c 'setsid sh -c \"echo ready; sleep 60\" & sleep 60' & sleep 60";
 
   private static final String LEAVE_FILES = ": > /tmp/.left; : > /out/left; : > /dev/shm/left";
@@ -94,7 +94,7 @@ final class SelfTest {
 
   /// Returns the reason why even an empty program can't start, or empty if it can.
   Optional<String> startProblem() {
-    return run(LOOK, "true", "").end() instanceof SandboxEnd.Refused(String why)
+    return run(PROBE_LIMITS, "true", "").end() instanceof SandboxEnd.Refused(String why)
         ? Optional.of(why)
         : Optional.empty();
   }
@@ -109,7 +109,7 @@ final class SelfTest {
   /// @param lacking the missing properties that keep this machine from using namespaces
   SandboxReport run(List<Property> lacking) {
     long startMillis = startMillis();
-    try (RunningProgram burning = start.start(request(PROCESSOR, BURN))) {
+    try (RunningProgram burning = start.start(request(CPU_TEST_LIMITS, BURN))) {
       List<Property> found = new ArrayList<>(lacking);
       found.addAll(
           switch (start) {
@@ -150,7 +150,7 @@ final class SelfTest {
               "bubblewrap is older than 0.8, so some limits are enforced by polling",
               SandboxAdvice.NEWER_BUBBLEWRAP));
     }
-    found.addAll(lookAround(start::start, "bwrap"));
+    found.addAll(probeIsolation(start::start, "bwrap"));
     if (!hasSizedScratch()) {
       found.add(polledScratch());
     }
@@ -167,7 +167,7 @@ final class SelfTest {
               SandboxAdvice.LANDLOCK));
     } else {
       found.add(Property.held(LANDLOCK, describeLandlock(launched.landlockAbi())));
-      found.addAll(lookAround(start::start, ""));
+      found.addAll(probeIsolation(start::start, ""));
     }
     found.add(polledScratch());
     return found;
@@ -189,7 +189,7 @@ final class SelfTest {
   private Property polledScratch() {
     String title = IsolationProperty.SCRATCH.title();
     String tried = "write 2 MiB where 1 MiB is allowed";
-    SandboxEnd end = run(LOOK, FILL_SCRATCH, "").end();
+    SandboxEnd end = run(PROBE_LIMITS, FILL_SCRATCH, "").end();
     return end instanceof SandboxEnd.OutOfScratch
         ? Property.held(title, tried)
         : Property.missing(
@@ -214,7 +214,7 @@ final class SelfTest {
   /// loaded everything that it needs.
   private long startMillis() {
     long begin = resources.clock().nanoTime();
-    var _ = run(LOOK, "", "");
+    var _ = run(PROBE_LIMITS, "", "");
     return TimeUnit.NANOSECONDS.toMillis(resources.clock().nanoTime() - begin);
   }
 
@@ -245,7 +245,9 @@ final class SelfTest {
         request -> {
           ReusableSandbox sandbox = ReusableSandbox.open(bubblewrap, request);
           cleanup.add(sandbox::close);
-          sandbox.start(request(LOOK, LEAVE_FILES)).ifPresent(first -> finish(first, "unread\n"));
+          sandbox
+              .start(request(PROBE_LIMITS, LEAVE_FILES))
+              .ifPresent(first -> finish(first, "unread\n"));
           return sandbox
               .start(request)
               .orElseThrow(() ->
@@ -253,7 +255,7 @@ final class SelfTest {
                       ErrorCode.SANDBOX_INCOMPLETE, "the files of a run were not removed"));
         };
     try {
-      return lookAround(afterAnother, "sh").stream()
+      return probeIsolation(afterAnother, "sh").stream()
           .filter(property -> !property.holds())
           .map(Property::detail)
           .findFirst();
@@ -268,7 +270,7 @@ final class SelfTest {
   /// returns the properties that it tested.
   ///
   /// @param firstProcess the name that the first process inside must have
-  private List<Property> lookAround(
+  private List<Property> probeIsolation(
       Function<SandboxRequest, RunningProgram> starter, String firstProcess) throws IOException {
     List<Property> found = new ArrayList<>();
     Path open =
@@ -284,7 +286,10 @@ final class SelfTest {
     try (ServerSocket listener = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
 
       Files.write(shipped, new byte[0]);
-      resources.shown().orElseThrow().handOver(open); // so that only the sandbox protects it
+      resources
+          .shown()
+          .orElseThrow()
+          .giveToSandboxUser(open); // so that only the sandbox protects it
       String target = start.level().hasNamespaces() ? canary : Long.toString(process.pid());
       String known =
           open + "\n" + listener.getLocalPort() + "\n" + target + "\n" + firstProcess + "\n";
@@ -293,18 +298,18 @@ final class SelfTest {
               lookCommand(),
               Map.of(),
               List.of(new ReadOnlyFile(shipped, ReadOnlyFile.FOLDER + "shipped", false)),
-              LOOK,
+              PROBE_LIMITS,
               false,
               List.of(),
               Optional.empty());
       Outcome outcome = finish(starter.apply(request), known);
       SelfTestOutput testOutput = SelfTestOutput.parse(outcome.output());
-      for (IsolationProperty trait : IsolationProperty.values()) {
-        if (trait == IsolationProperty.ENVIRONMENT) {
+      for (IsolationProperty isolationProperty : IsolationProperty.values()) {
+        if (isolationProperty == IsolationProperty.ENVIRONMENT) {
           found.add(testOutput.environment(outcome.end()));
-        } else if (!trait.key().isEmpty()
-            && (trait != IsolationProperty.SCRATCH || hasSizedScratch())) {
-          found.add(testOutput.property(trait, outcome.end()));
+        } else if (!isolationProperty.key().isEmpty()
+            && (isolationProperty != IsolationProperty.SCRATCH || hasSizedScratch())) {
+          found.add(testOutput.property(isolationProperty, outcome.end()));
         }
       }
       return found;
@@ -328,18 +333,18 @@ final class SelfTest {
                 "-c",
                 functions + StartScript.resource("look.sh"),
                 "look",
-                Long.toString(hasSizedScratch() ? LOOK.scratchBytes() : 0),
-                Long.toString(LOOK.memoryBytes())),
+                Long.toString(hasSizedScratch() ? PROBE_LIMITS.scratchBytes() : 0),
+                Long.toString(PROBE_LIMITS.memoryBytes())),
             bubblewrap.furtherPaths().stream())
         .toList();
   }
 
   private Property memory() {
-    Outcome outcome = run(MEMORY, EAT_MEMORY, "");
+    Outcome outcome = run(MEMORY_TEST_LIMITS, EAT_MEMORY, "");
     String tried = "take 256 MiB where 32 MiB are allowed";
     return outcome.end() instanceof SandboxEnd.OutOfMemory
         ? Property.held(IsolationProperty.MEMORY.title(), tried)
-        : groupsLack(
+        : limitNotEnforced(
             IsolationProperty.MEMORY,
             Controller.MEMORY,
             tried + ", and it ended with " + outcome.end(),
@@ -363,7 +368,7 @@ final class SelfTest {
     return outcome.end() instanceof SandboxEnd.OutOfProcesses
             || (forked > 0 && forked < MAX_PROCESSES + spare)
         ? Property.held(IsolationProperty.PROCESS_LIMIT.title(), tried)
-        : groupsLack(
+        : limitNotEnforced(
             IsolationProperty.PROCESS_LIMIT,
             Controller.PIDS,
             tried + ", and " + forked + " started",
@@ -379,31 +384,31 @@ final class SelfTest {
         ? Property.held(
             IsolationProperty.PROCESSOR_LIMIT.title(),
             tried + ": held back " + throttled + " times")
-        : groupsLack(
+        : limitNotEnforced(
             IsolationProperty.PROCESSOR_LIMIT,
             Controller.CPU,
             tried + ", and it ended with " + end,
             end);
   }
 
-  private Property groupsLack(
-      IsolationProperty trait, Controller controller, String detail, SandboxEnd end) {
+  private Property limitNotEnforced(
+      IsolationProperty isolationProperty, Controller controller, String detail, SandboxEnd end) {
     CgroupFactory cgroupFactory = resources.cgroupFactory();
     if (controller != Controller.CPU || cgroupFactory.controllers().contains(controller)) {
-      return Property.missing(trait.title(), detail, SandboxAdvice.untested(end));
+      return Property.missing(isolationProperty.title(), detail, SandboxAdvice.untested(end));
     }
     String lacking =
         "no controller '"
             + controller.kernelName()
             + (cgroupFactory instanceof NoCgroups ? "': " : "' for ")
             + cgroupFactory.detail();
-    return Property.missingOptional(trait.title(), lacking, cgroupFactory.remedy());
+    return Property.missingOptional(isolationProperty.title(), lacking, cgroupFactory.remedy());
   }
 
   /// Kills a program whose children began their own sessions, and then looks for these children.
   private Property kill() throws IOException {
     String title = IsolationProperty.KILL.title();
-    try (SupervisedProcess supervised = start.start(request(KILL, HIDE))) {
+    try (SupervisedProcess supervised = start.start(request(KILL_TEST_LIMITS, ESCAPE_SESSION))) {
       byte[] ready = supervised.stdout().readNBytes("ready\n".length());
       Set<ProcessHandle> processes = supervised.processes();
       supervised.kill();
@@ -416,7 +421,8 @@ final class SelfTest {
       String tried = "survive the kill in their own sessions: " + processes.size() + " processes";
       return left == 0
           ? Property.held(title, tried)
-          : Property.missing(title, tried + ", and " + left + " did", SandboxAdvice.REPORT);
+          : Property.missing(
+              title, tried + ", and " + left + " did", SandboxAdvice.UPDATE_OR_REPORT);
     }
   }
 

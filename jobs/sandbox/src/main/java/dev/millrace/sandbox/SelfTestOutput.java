@@ -14,7 +14,7 @@ record SelfTestOutput(List<String> lines) {
   private static final String END = "end";
 
   /// Variables that shells set themselves.
-  private static final Set<String> OF_SHELLS = Set.of("PWD", "OLDPWD", "SHLVL", "_");
+  private static final Set<String> SHELL_VARIABLES = Set.of("PWD", "OLDPWD", "SHLVL", "_");
 
   SelfTestOutput {
     lines = List.copyOf(lines);
@@ -32,7 +32,7 @@ record SelfTestOutput(List<String> lines) {
     List<String> broke = attempts("broke", trait);
     if (!broke.isEmpty()) {
       return Property.missing(
-          trait.title(), "broken: " + String.join("; ", broke), SandboxAdvice.REPORT);
+          trait.title(), "broken: " + String.join("; ", broke), SandboxAdvice.UPDATE_OR_REPORT);
     }
     List<String> held = attempts("held", trait);
     if (held.isEmpty() || !lines.contains(END)) {
@@ -55,19 +55,21 @@ record SelfTestOutput(List<String> lines) {
   /// Whether programs see only the variables that they were given.
   Property environment(SandboxEnd end) {
     String title = IsolationProperty.ENVIRONMENT.title();
-    Set<String> strange = new TreeSet<>();
+    Set<String> leakedVariables = new TreeSet<>();
     List<String> seen = new ArrayList<>();
     for (String line : lines) {
       if (line.startsWith(VARIABLE)) {
         String name = line.substring(VARIABLE.length()).split("=", 2)[0];
         seen.add(name);
-        if (!OF_SHELLS.contains(name) && !SandboxRequest.standardEnvironment().containsKey(name)) {
-          strange.add(name);
+        if (!SHELL_VARIABLES.contains(name)
+            && !SandboxRequest.standardEnvironment().containsKey(name)) {
+          leakedVariables.add(name);
         }
       }
     }
-    if (!strange.isEmpty()) {
-      return Property.missing(title, "broken: these can be read: " + strange, SandboxAdvice.REPORT);
+    if (!leakedVariables.isEmpty()) {
+      return Property.missing(
+          title, "broken: these can be read: " + leakedVariables, SandboxAdvice.UPDATE_OR_REPORT);
     }
     if (seen.isEmpty() || !lines.contains(END)) {
       return Property.missing(

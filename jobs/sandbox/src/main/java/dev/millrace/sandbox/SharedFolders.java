@@ -29,15 +29,15 @@ public final class SharedFolders {
           "bin", ".local/bin", ".cargo/bin", "miniconda3/bin", "miniforge3/bin", "anaconda3/bin");
 
   private final List<Path> folders;
-  private final List<Path> secret;
+  private final List<Path> secretPaths;
 
   /// Creates the list of shared folders.
   ///
-  /// @param secret the paths that no program may see: the node's data directory, its disks and its
-  ///   HTTPS key
-  public SharedFolders(List<Path> folders, List<Path> secret) {
+  /// @param secretPaths the paths that no program may see: the node's data directory, its disks and
+  ///   its HTTPS key
+  public SharedFolders(List<Path> folders, List<Path> secretPaths) {
     this.folders = folders.stream().map(Path::normalize).toList();
-    this.secret = List.copyOf(secret);
+    this.secretPaths = List.copyOf(secretPaths);
   }
 
   List<Path> folders() {
@@ -64,7 +64,7 @@ public final class SharedFolders {
           || NEVER_WITHIN.stream().anyMatch(own -> overlap(own, real) || overlap(own, folder))) {
         return Optional.of("belongs to the system");
       }
-      for (Path own : secret) {
+      for (Path own : secretPaths) {
         if (overlap(Files.exists(own) ? own.toRealPath() : own, real)) {
           return Optional.of("would expose Millrace's files in " + own);
         }
@@ -80,12 +80,12 @@ public final class SharedFolders {
   /// Returns one of the node's secret paths if it lies inside a system folder such as `/usr`, which
   /// every program can read.
   Optional<Path> exposedSecret() {
-    return secret.stream()
+    return secretPaths.stream()
         .filter(own -> {
           try {
-            return HostView.shows(own.toRealPath(), List.of());
+            return HostView.isVisible(own.toRealPath(), List.of());
           } catch (IOException _) {
-            return HostView.shows(own, List.of());
+            return HostView.isVisible(own, List.of());
           }
         })
         .findFirst();
@@ -98,7 +98,7 @@ public final class SharedFolders {
   /// Returns the path of a tool that is installed on this machine but hidden from programs.
   ///
   /// @param tool a name, or an absolute path
-  Optional<Path> hidden(String tool) {
+  Optional<Path> findHiddenTool(String tool) {
     try {
       Stream<Path> places =
           tool.contains("/")
@@ -107,10 +107,10 @@ public final class SharedFolders {
       for (Path place : places.filter(Path::isAbsolute).toList()) {
         if (Files.isRegularFile(place) && Files.isExecutable(place)) {
           Path real = place.toRealPath();
-          if (!HostView.shows(place, folders)) {
+          if (!HostView.isVisible(place, folders)) {
             return Optional.of(place);
           }
-          if (!HostView.shows(real, folders)) {
+          if (!HostView.isVisible(real, folders)) {
             return Optional.of(real);
           }
         }

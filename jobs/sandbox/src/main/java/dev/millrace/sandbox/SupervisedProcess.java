@@ -42,7 +42,7 @@ final class SupervisedProcess implements RunningProgram {
 
   /// How many times to check for killed processes. A process that is in a system call finishes the
   /// call before it dies.
-  private static final int SWEEPS = 2_000;
+  private static final int MAX_KILL_CHECKS = 2_000;
 
   private static final long FIRST_SWEEP_NANOS = TimeUnit.MICROSECONDS.toNanos(100);
   private static final long LAST_SWEEP_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
@@ -71,7 +71,7 @@ final class SupervisedProcess implements RunningProgram {
   private Cause cause = Cause.NONE;
 
   @GuardedBy("this")
-  private boolean over;
+  private boolean hasEnded;
 
   @GuardedBy("this")
   private boolean closed;
@@ -116,9 +116,9 @@ final class SupervisedProcess implements RunningProgram {
   private void watch() {
     try {
       while (!parts.process().waitFor(nanosUntilCheck(), TimeUnit.NANOSECONDS)) {
-        look();
+        checkLimits();
       }
-      sweep();
+      killRemainingProcesses();
       end.complete(over());
     } catch (InterruptedException | RuntimeException e) {
       LOG.error("event=sandbox-watch-failed", e);
@@ -137,7 +137,7 @@ final class SupervisedProcess implements RunningProgram {
     return Math.clamp(leftNanos, TICK_NANOS, parts.cgroup().pollInterval().toNanos());
   }
 
-  private void look() {
+  private void checkLimits() {
     Cause exceeded = parts.cgroup().poll();
     if (exceeded != Cause.NONE) {
       end(exceeded);
@@ -158,10 +158,10 @@ final class SupervisedProcess implements RunningProgram {
   }
 
   /// Kills the processes that remain after the outermost process has ended.
-  private void sweep() {
+  private void killRemainingProcesses() {
     parts.killGroup().run();
     long pauseNanos = FIRST_SWEEP_NANOS;
-    for (int i = 0; i < SWEEPS; i++) {
+    for (int i = 0; i < MAX_KILL_CHECKS; i++) {
       if (parts.cgroup().empty()) {
         return;
       }
@@ -174,24 +174,24 @@ final class SupervisedProcess implements RunningProgram {
 
   private SandboxEnd over() {
     boolean ran = parts.ran().getAsBoolean();
-    String complaint = ran ? "" : stderr.head();
+    String startupError = ran ? "" : stderr.head();
     boolean outOfMemory = parts.cgroup().ranOutOfMemory();
     reachedProcessLimit = parts.cgroup().reachedProcessLimit();
     synchronized (this) {
       cpuNanos = parts.cgroup().cpuNanos();
       memoryPeakBytes = parts.cgroup().memoryPeakBytes();
       throttledPeriods = parts.cgroup().throttledPeriods();
-      over = true;
+      hasEnded = true;
     }
     removeGroup();
     int status = parts.process().exitValue();
     return ExitClassifier.end(
-        new ExitClassifier.Observation(status, ran, cause(), outOfMemory, complaint),
+        new ExitClassifier.Observation(status, ran, cause(), outOfMemory, startupError),
         parts.limits());
   }
 
   private void removeGroup() {
-    for (int i = 0; i < SWEEPS; i++) {
+    for (int i = 0; i < MAX_KILL_CHECKS; i++) {
       if (parts.cgroup().remove()) {
         return;
       }
@@ -261,7 +261,7 @@ final class SupervisedProcess implements RunningProgram {
   }
 
   private synchronized void terminate(Cause why) {
-    if (over || cause != Cause.NONE) {
+    if (hasEnded || cause != Cause.NONE) {
       return;
     }
     resume();
@@ -285,7 +285,7 @@ final class SupervisedProcess implements RunningProgram {
   }
 
   private synchronized void end(Cause why) {
-    if (over) {
+    if (hasEnded) {
       return;
     }
     if (cause == Cause.NONE) {
@@ -303,7 +303,7 @@ final class SupervisedProcess implements RunningProgram {
 
   @Override
   public synchronized void pause() {
-    if (!paused && !over && cause == Cause.NONE) {
+    if (!paused && !hasEnded && cause == Cause.NONE) {
       parts.cgroup().freeze(true);
       usedNanos = runNanos();
       paused = true;
@@ -312,7 +312,7 @@ final class SupervisedProcess implements RunningProgram {
 
   @Override
   public synchronized void resume() {
-    if (paused && !over) {
+    if (paused && !hasEnded) {
       parts.cgroup().freeze(false);
       paused = false;
       resumedNanos = clock.nanoTime();
@@ -329,26 +329,26 @@ final class SupervisedProcess implements RunningProgram {
     limitMillis = millis;
     usedNanos = 0;
     resumedNanos = clock.nanoTime();
-    return !over && cause == Cause.NONE && parts.process().isAlive();
+    return !hasEnded && cause == Cause.NONE && parts.process().isAlive();
   }
 
   @Override
   public synchronized long cpuNanos() {
-    return over ? cpuNanos : parts.cgroup().cpuNanos();
+    return hasEnded ? cpuNanos : parts.cgroup().cpuNanos();
   }
 
   @Override
   public synchronized long memoryBytes() {
-    return over ? 0 : parts.cgroup().memoryBytes();
+    return hasEnded ? 0 : parts.cgroup().memoryBytes();
   }
 
   @Override
   public synchronized long memoryPeakBytes() {
-    return over ? memoryPeakBytes : parts.cgroup().memoryPeakBytes();
+    return hasEnded ? memoryPeakBytes : parts.cgroup().memoryPeakBytes();
   }
 
   synchronized long throttledPeriods() {
-    return over ? throttledPeriods : parts.cgroup().throttledPeriods();
+    return hasEnded ? throttledPeriods : parts.cgroup().throttledPeriods();
   }
 
   /// The program's processes as the host sees them, limited to those that are still its
@@ -393,7 +393,7 @@ final class SupervisedProcess implements RunningProgram {
   /// Returns all of the program's processes, including orphans. For an unsandboxed program without
   /// a cgroup, they can only be identified by their session.
   synchronized List<ProcessStat> members() {
-    if (over) {
+    if (hasEnded) {
       return List.of();
     }
     List<ProcessStat> members = parts.cgroup().members();

@@ -29,12 +29,12 @@ final class SystemdScopes implements Scopes {
   private static final long RESPONSE_SECONDS = 20;
 
   private static final int MAX_POLLS = 2_000;
-  private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
+  private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
   private final MachineFacts facts;
   private final ProcessStarter starter;
   private final String name;
-  private final Deque<Process> holders = new ArrayDeque<>();
+  private final Deque<Process> placeholders = new ArrayDeque<>();
 
   /// @param name the prefix of the scopes' names
   SystemdScopes(MachineFacts facts, ProcessStarter starter, String name) {
@@ -55,7 +55,7 @@ final class SystemdScopes implements Scopes {
       return new Response.Refused(
           "busctl is not installed, and it is needed to ask systemd for another group");
     }
-    long process = plan == ScopePlan.USER_MOVED ? facts.process() : hold(shell.get());
+    long process = plan == ScopePlan.USER_MOVED ? facts.process() : startPlaceholder(shell.get());
     String unit = name + "-" + process + ".scope";
     List<String> words =
         ScopeCall.words(
@@ -65,9 +65,9 @@ final class SystemdScopes implements Scopes {
             process,
             group,
             file -> CgroupFiles.read(folder.resolve(file)));
-    String complaint = run(words, plan.ofUser() ? busEnvironment() : Map.of());
-    if (!complaint.isEmpty()) {
-      return new Response.Refused("systemd gave no other group: " + complaint);
+    String error = run(words, plan.usesUserManager() ? busEnvironment() : Map.of());
+    if (!error.isEmpty()) {
+      return new Response.Refused("systemd gave no other group: " + error);
     }
     for (int i = 0; i < MAX_POLLS; i++) {
       String groups = facts.groups(process);
@@ -75,16 +75,16 @@ final class SystemdScopes implements Scopes {
         LOG.info("event=scope-given unit={} plan={}", unit, plan);
         return new Response.Granted(process, groups);
       }
-      LockSupport.parkNanos(LOOK_NANOS);
+      LockSupport.parkNanos(POLL_NANOS);
     }
     return new Response.Refused("systemd promised the group " + unit + ", but did not create it");
   }
 
   /// Starts a placeholder process to put in the scope, and returns its id. It reads a pipe from
   /// this process, so it exits when this process does.
-  private long hold(Path shell) {
+  private long startPlaceholder(Path shell) {
     Process holder = starter.start(List.of(shell.toString(), "-c", "read -r line"), Map.of(), ROOT);
-    holders.push(holder);
+    placeholders.push(holder);
     return holder.pid();
   }
 
@@ -109,8 +109,8 @@ final class SystemdScopes implements Scopes {
         process.destroyForcibly();
         return "no answer in " + RESPONSE_SECONDS + " s";
       }
-      String said = new String(process.getErrorStream().readAllBytes(), StandardCharsets.UTF_8);
-      String line = Text.printable(said.strip().lines().findFirst().orElse(""));
+      String stderr = new String(process.getErrorStream().readAllBytes(), StandardCharsets.UTF_8);
+      String line = Text.printable(stderr.strip().lines().findFirst().orElse(""));
       return process.exitValue() == 0 ? "" : line.isEmpty() ? "no reason was given" : line;
     } catch (IOException | MillraceException e) {
       return String.valueOf(e.getMessage());
@@ -122,7 +122,7 @@ final class SystemdScopes implements Scopes {
 
   @Override
   public void close() {
-    holders.forEach(Process::destroyForcibly);
-    holders.clear();
+    placeholders.forEach(Process::destroyForcibly);
+    placeholders.clear();
   }
 }

@@ -24,7 +24,7 @@ final class WarmShells implements AutoCloseable {
 
   private final SandboxResources resources;
   private final Path shell;
-  private final int most;
+  private final int maxWaiting;
 
   @GuardedBy("this")
   private final Deque<Shell> ready = new ArrayDeque<>();
@@ -35,12 +35,12 @@ final class WarmShells implements AutoCloseable {
   @GuardedBy("this")
   private boolean closed;
 
-  /// @param most the number of shells that may wait at the same time; one for every two slots is
-  ///   enough
-  WarmShells(SandboxResources resources, Path shell, int most) {
+  /// @param maxWaiting the number of shells that may wait at the same time; one for every two slots
+  ///   is enough
+  WarmShells(SandboxResources resources, Path shell, int maxWaiting) {
     this.resources = resources;
     this.shell = shell;
-    this.most = most;
+    this.maxWaiting = maxWaiting;
   }
 
   /// A shell that waits to be told which command to execute (see [StartScript]). It is used once.
@@ -48,7 +48,7 @@ final class WarmShells implements AutoCloseable {
   /// @param cleanup stops the shell, and releases everything that belongs to it
   record Shell(Process process, Cgroup cgroup, StartScript.Files files, CleanupSteps cleanup) {
     /// Makes the shell execute `command` with the limits of `request`.
-    void go(SandboxRequest request, byte[] options, List<Path> inputs, List<String> command)
+    void execute(SandboxRequest request, byte[] options, List<Path> inputs, List<String> command)
         throws IOException {
       cgroup.limit(request.limits());
       Files.write(files.options(), options);
@@ -86,9 +86,9 @@ final class WarmShells implements AutoCloseable {
               resources.ofAttempt(name, ".status"),
               resources.ofAttempt(name, ".options"),
               resources.filter());
-      cleanup.remove(files.orders());
-      cleanup.remove(files.status());
-      cleanup.remove(files.options());
+      cleanup.deleteLater(files.orders());
+      cleanup.deleteLater(files.status());
+      cleanup.deleteLater(files.options());
       Process process =
           resources
               .starter()
@@ -105,7 +105,7 @@ final class WarmShells implements AutoCloseable {
   }
 
   private synchronized void fill() {
-    if (!filling && !closed && ready.size() < most) {
+    if (!filling && !closed && ready.size() < maxWaiting) {
       filling = true;
       Thread.ofVirtual().name("sandbox-warm").start(this::fillUp);
     }
@@ -113,7 +113,7 @@ final class WarmShells implements AutoCloseable {
 
   private void fillUp() {
     try {
-      while (isWanted()) {
+      while (continueFilling()) {
         add(make());
       }
     } catch (RuntimeException e) {
@@ -123,8 +123,8 @@ final class WarmShells implements AutoCloseable {
     }
   }
 
-  private synchronized boolean isWanted() {
-    filling = !closed && ready.size() < most;
+  private synchronized boolean continueFilling() {
+    filling = !closed && ready.size() < maxWaiting;
     notifyAll();
     return filling;
   }

@@ -92,9 +92,9 @@ final class BubblewrapSandboxTest {
 
       assertThat(outcome.out()).isEqualTo("here\ntools\n");
       assertThat(outcome.err()).contains("Read-only file system");
-      assertThat(wider.hidden(tool.toString())).isEmpty();
-      assertThat(wider.hidden(other.toString())).contains(other);
-      assertThat(wider.hidden("/usr/bin/cat")).isEmpty();
+      assertThat(wider.findHiddenTool(tool.toString())).isEmpty();
+      assertThat(wider.findHiddenTool(other.toString())).contains(other);
+      assertThat(wider.findHiddenTool("/usr/bin/cat")).isEmpty();
     }
   }
 
@@ -258,7 +258,7 @@ final class BubblewrapSandboxTest {
     try (RunningProgram running = sandbox.start(script("u=$(id -u); echo $u; sleep 1000"))) {
       assertThat(running.stdout().readNBytes(5)).asString().isEqualTo("1000\n");
       SystemFacts machine = new SystemFacts();
-      int user = machine.root() ? RunAs.OUTSIDE : machine.user();
+      int user = machine.root() ? RunAs.UNPRIVILEGED_HOST_ID : machine.user();
       for (ProcessHandle process : ((SupervisedProcess) running).processes()) {
         assertThat(Files.readAllLines(Path.of("/proc/" + process.pid() + "/status")))
             .contains("Uid:" + ("\t" + user).repeat(4))

@@ -62,7 +62,7 @@ final class ExposedFilesTest {
   void aCopyIsForTheSandboxsGroupOnly() throws IOException {
     Path copy = shown.show(file("tool", "rwx------"), false);
     assertThat(Files.readString(copy)).isEqualTo("tool");
-    assertThat(Files.getAttribute(copy, "unix:gid")).isEqualTo(RunAs.OUTSIDE);
+    assertThat(Files.getAttribute(copy, "unix:gid")).isEqualTo(RunAs.UNPRIVILEGED_HOST_ID);
     assertThat(Files.getPosixFilePermissions(copy))
         .isEqualTo(PosixFilePermissions.fromString("r-xr-x---"));
     assertThat(Files.getPosixFilePermissions(shown.folder()))

@@ -47,6 +47,7 @@ final class SandboxAdviceTest {
         .contains("forbids user namespaces");
     assertThat(SandboxAdvice.namespaces("bwrap: Unknown option --disable-userns", new Facts()))
         .contains("0.8.0 or later");
-    assertThat(SandboxAdvice.namespaces("bwrap: odd", new Facts())).isEqualTo(SandboxAdvice.REPORT);
+    assertThat(SandboxAdvice.namespaces("bwrap: odd", new Facts()))
+        .isEqualTo(SandboxAdvice.UPDATE_OR_REPORT);
   }
 }

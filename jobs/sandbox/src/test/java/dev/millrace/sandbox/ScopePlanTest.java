@@ -27,8 +27,8 @@ final class ScopePlanTest {
 
   @Test
   void theUsersOwnManagerIsAskedUnlessItIsRoot() {
-    assertThat(ScopePlan.SYSTEM_BESIDE.ofUser()).isFalse();
-    assertThat(ScopePlan.USER_BESIDE.ofUser()).isTrue();
-    assertThat(ScopePlan.USER_MOVED.ofUser()).isTrue();
+    assertThat(ScopePlan.SYSTEM_BESIDE.usesUserManager()).isFalse();
+    assertThat(ScopePlan.USER_BESIDE.usesUserManager()).isTrue();
+    assertThat(ScopePlan.USER_MOVED.usesUserManager()).isTrue();
   }
 }

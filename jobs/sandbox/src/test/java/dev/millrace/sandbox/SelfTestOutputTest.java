@@ -17,7 +17,7 @@ final class SelfTestOutputTest {
     Property property = network("held network a\nbroke network b c\nheld network d\nend\n");
     assertThat(property.holds()).isFalse();
     assertThat(property.detail()).isEqualTo("broken: b c");
-    assertThat(property.remedy()).isEqualTo(SandboxAdvice.REPORT);
+    assertThat(property.remedy()).isEqualTo(SandboxAdvice.UPDATE_OR_REPORT);
   }
 
   @Test
@@ -49,7 +49,8 @@ final class SelfTestOutputTest {
                 .remedy())
         .isEqualTo(SandboxAdvice.BUSY);
     assertThat(SelfTestOutput.parse("").environment(late).remedy()).isEqualTo(SandboxAdvice.BUSY);
-    assertThat(SelfTestOutput.parse("").environment(DONE).remedy()).isEqualTo(SandboxAdvice.REPORT);
+    assertThat(SelfTestOutput.parse("").environment(DONE).remedy())
+        .isEqualTo(SandboxAdvice.UPDATE_OR_REPORT);
   }
 
   @Test

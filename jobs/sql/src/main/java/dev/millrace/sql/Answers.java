@@ -57,12 +57,12 @@ public record Answers(List<String> typed) {
   /// @throws MillraceException INVALID_ARGUMENT
   public Answers {
     typed = List.copyOf(typed);
-    typed.forEach(Answers::check);
+    typed.forEach(Answers::validate);
   }
 
   /// Returns the answer to a question for the file whose name in the query is `label`, if there is
   /// one.
-  public Optional<String> to(Question question, String label) {
+  public Optional<String> answerFor(Question question, String label) {
     return typed.reversed().stream()
         .map(FORM::matcher)
         .filter(answer -> answer.matches() && answer.group("name").equals(question.word()))
@@ -73,7 +73,7 @@ public record Answers(List<String> typed) {
         .findFirst();
   }
 
-  private static void check(String answer) {
+  private static void validate(String answer) {
     Matcher parts = FORM.matcher(answer);
     String name = parts.matches() ? parts.group("name") : "";
     Question question =

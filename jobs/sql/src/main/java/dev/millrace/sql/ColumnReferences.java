@@ -18,10 +18,11 @@ public final class ColumnReferences {
   /// Returns the statement with its column references replaced by the new names.
   ///
   /// @param renamed maps each name as written in the files to its new name
-  /// @param certain whether it is known that those names can't belong to another table or to a
-  ///   struct
+  /// @param namesAreUnambiguous whether it is known that those names can't belong to another table
+  ///   or to a struct
   /// @throws MillraceException BAD_INPUT if a name is ambiguous
-  public static String resolve(String statement, Map<String, String> renamed, boolean certain) {
+  public static String resolve(
+      String statement, Map<String, String> renamed, boolean namesAreUnambiguous) {
     if (renamed.isEmpty()) {
       return statement;
     }
@@ -40,7 +41,7 @@ public final class ColumnReferences {
       } else if (name != null
           && token.kind() != Token.Kind.STRING
           && !(i + 1 < tokens.size() && tokens.get(i + 1).is("("))) {
-        if (!certain || aliases.contains(written) || renamed.containsValue(written)) {
+        if (!namesAreUnambiguous || aliases.contains(written) || renamed.containsValue(written)) {
           throw new MillraceException(
               ErrorCode.BAD_INPUT,
               "sql: the name %s is ambiguous, because a file has columns that differ only in case: use %s for that file's column, and change the case of the name where it means something else"

@@ -24,7 +24,7 @@ import java.util.TreeMap;
 /// multiplications are left alone.
 final class HiddenFilename {
   /// The words that can follow a table, and are not its alias.
-  private static final Set<String> NO_ALIAS =
+  private static final Set<String> NON_ALIAS_KEYWORDS =
       Set.of(
           ("join left right inner full cross natural positional asof semi anti on using where group having order limit"
                   + " offset fetch qualify window union except intersect select pivot unpivot tablesample returning")
@@ -34,7 +34,7 @@ final class HiddenFilename {
   private static final class Block {
     final List<Integer> stars = new ArrayList<>();
     final List<String> aliases = new ArrayList<>();
-    int from = -1;
+    int fromTokenIndex = -1;
     boolean selects;
     boolean natural;
   }
@@ -69,11 +69,11 @@ final class HiddenFilename {
         case "(", "[" -> blocks.push(new Block());
         case ")", "]" -> close(blocks.pop(), blocks.element());
         case "union", "except", "intersect" -> {
-          finish(blocks.pop());
+          rewriteBlock(blocks.pop());
           blocks.push(new Block());
         }
         case "select", "update" -> block.selects = true;
-        case "from" -> block.from = block.from < 0 ? i : block.from;
+        case "from" -> block.fromTokenIndex = block.fromTokenIndex < 0 ? i : block.fromTokenIndex;
         case "natural" -> block.natural = true;
         case "*" -> {
           if (isStar(i)) {
@@ -87,14 +87,14 @@ final class HiddenFilename {
         }
       }
     }
-    finish(blocks.pop());
+    rewriteBlock(blocks.pop());
   }
 
   /// Closes a bracketed block. Unless it is a subquery, its stars and aliases belong to the
   /// enclosing SELECT, as with a bracketed join or `columns(*)`.
   private void close(Block inner, Block outer) {
-    if (inner.selects || inner.from >= 0) {
-      finish(inner);
+    if (inner.selects || inner.fromTokenIndex >= 0) {
+      rewriteBlock(inner);
     } else {
       outer.stars.addAll(inner.stars);
       outer.aliases.addAll(inner.aliases);
@@ -120,12 +120,12 @@ final class HiddenFilename {
     boolean named =
         next < tokens.size()
             && tokens.get(next).kind() != Token.Kind.SYMBOL
-            && !NO_ALIAS.contains(keyword(next));
+            && !NON_ALIAS_KEYWORDS.contains(keyword(next));
     return tokens.get(named ? next : table).value();
   }
 
-  private void finish(Block block) {
-    if (block.aliases.isEmpty() || block.from < 0) {
+  private void rewriteBlock(Block block) {
+    if (block.aliases.isEmpty() || block.fromTokenIndex < 0) {
       return;
     }
     if (block.natural && block.aliases.size() > 1) {
@@ -134,7 +134,8 @@ final class HiddenFilename {
     }
     if (!block.selects) {
       insertions.put(
-          tokens.get(block.from).start(), " SELECT * EXCLUDE (" + columns(block.aliases) + ") ");
+          tokens.get(block.fromTokenIndex).start(),
+          " SELECT * EXCLUDE (" + columns(block.aliases) + ") ");
     }
     for (int star : block.stars) {
       List<String> aliases =

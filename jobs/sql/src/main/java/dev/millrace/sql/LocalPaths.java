@@ -33,7 +33,7 @@ final class LocalPaths {
   }
 
   /// Whether a token is a local path, given that it stands where a table or a file is expected.
-  boolean includes(Token token) {
+  boolean isLocalPath(Token token) {
     return (token.kind() == Token.Kind.STRING || DATA_FILE.matcher(token.value()).matches())
         && PATH.matcher(token.value()).matches()
         && !defined.contains(token.value().toLowerCase(Locale.ROOT));

@@ -21,7 +21,7 @@ public record Parameter(String name, String type, Optional<String> value) {
       Pattern.compile(
           "(?:VARCHAR|BOOLEAN|BIGINT|HUGEINT|DOUBLE|DECIMAL\\(\\d\\d?, ?\\d\\d?\\)"
               + "|DATE|TIME|TIMESTAMP|TIMESTAMP_NS|TIMESTAMPTZ|INTERVAL|UUID|BLOB)(?:\\[])?");
-  private static final Pattern WORD = Pattern.compile("(?s)([^:]*):([^=]*)(?:=(.*))?");
+  private static final Pattern ARGUMENT_FORMAT = Pattern.compile("(?s)([^:]*):([^=]*)(?:=(.*))?");
 
   /// Validates everything except whether the value can be cast to the type.
   ///
@@ -42,9 +42,9 @@ public record Parameter(String name, String type, Optional<String> value) {
     }
   }
 
-  /// Parses the format that [#word] produces.
+  /// Parses the format that [#toArgument] produces.
   public static Parameter parse(String word) {
-    Matcher parts = WORD.matcher(word);
+    Matcher parts = ARGUMENT_FORMAT.matcher(word);
     if (!parts.matches()) {
       throw invalid(word, "not valid: use NAME:TYPE=VALUE");
     }
@@ -52,7 +52,7 @@ public record Parameter(String name, String type, Optional<String> value) {
   }
 
   /// Returns `NAME:TYPE=VALUE`, or `NAME:TYPE` for NULL.
-  String word() {
+  String toArgument() {
     return name + ":" + type + value.map(text -> "=" + text).orElse("");
   }
 

@@ -34,7 +34,7 @@ public record Query(
 
   /// The default limits of a query. They are the same as for a shell command, plus scratch space on
   /// disk for sorts, joins and large results.
-  public static final TaskLimits USUAL_LIMITS =
+  public static final TaskLimits DEFAULT_LIMITS =
       new TaskLimits(
           TaskLimits.USUAL.memoryBytes(),
           TaskLimits.USUAL.processes(),
@@ -85,7 +85,7 @@ public record Query(
   public Program program() {
     List<String> words = new ArrayList<>(List.of("--query=" + sql, "--format=" + format.word()));
     answers.typed().forEach(answer -> words.add("--answer=" + answer));
-    parameters.forEach(parameter -> words.add("--parameter=" + parameter.word()));
+    parameters.forEach(parameter -> words.add("--parameter=" + parameter.toArgument()));
     flags.forEach(flag -> words.add("--" + flag));
     return new Program.Instruction(Program.SQL, words);
   }
@@ -135,7 +135,7 @@ public record Query(
                 inputs.size(),
                 name.bucket(),
                 keys.prefix(),
-                name.labelHead(),
+                name.labelPrefix(),
                 Optional.of(keys).filter(KeySelection::wildcards)));
       }
     }

@@ -21,8 +21,8 @@ public record QueryPosition(int line, int column) {
     int best = -1;
     int bestScore = 0;
     for (Token token : Token.split(sql)) {
-      int after = common(sql, token.start(), excerpt, at, 1);
-      int score = after + common(sql, token.start() - 1, excerpt, at - 1, -1);
+      int after = commonLength(sql, token.start(), excerpt, at, 1);
+      int score = after + commonLength(sql, token.start() - 1, excerpt, at - 1, -1);
       if (after >= Math.min(length, token.end() - token.start()) && score >= bestScore) {
         best = score == bestScore ? -1 : token.start();
         bestScore = score;
@@ -39,7 +39,7 @@ public record QueryPosition(int line, int column) {
 
   /// Returns how many characters two texts have in common, starting at `i` and `j` and moving in
   /// the direction of `step`.
-  private static int common(String one, int i, String other, int j, int step) {
+  private static int commonLength(String one, int i, String other, int j, int step) {
     int count = 0;
     while (one.regionMatches(i + count * step, other, j + count * step, 1)) {
       count++;
@@ -56,7 +56,7 @@ public record QueryPosition(int line, int column) {
   /// only in the message text, so that is parsed as a fallback.
   public static Optional<QueryPosition> of(ErrorMessage failure) {
     if (failure.info().map(ErrorInfo::reason).orElse("").isEmpty()) {
-      return namedIn(failure.text());
+      return parseFromMessage(failure.text());
     }
     ErrorInfo info = failure.info().orElseThrow();
     return coordinate(info, "line")
@@ -67,7 +67,7 @@ public record QueryPosition(int line, int column) {
     return info.number(name).filter(it -> it > 0 && it <= Integer.MAX_VALUE).map(Long::intValue);
   }
 
-  private static Optional<QueryPosition> namedIn(String failure) {
+  private static Optional<QueryPosition> parseFromMessage(String failure) {
     Matcher place = IN_MESSAGE.matcher(failure);
     return place.find()
         ? Optional.of(

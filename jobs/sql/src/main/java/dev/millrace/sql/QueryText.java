@@ -24,9 +24,9 @@ public final class QueryText {
   /// The maximum length of a query, in characters.
   public static final int MAX_CHARS = 1 << 18;
 
-  private static final Set<String> QUERIES =
+  private static final Set<String> RESULT_KEYWORDS =
       words("select from with values table describe desc show summarize pivot unpivot explain (");
-  private static final Set<String> PREPARATIONS =
+  private static final Set<String> SETUP_KEYWORDS =
       words("create insert update delete alter drop set");
   private static final Set<String> BEFORE_TABLE =
       words("from join table describe desc show summarize pivot unpivot");
@@ -99,7 +99,7 @@ public final class QueryText {
     }
     List<Token> query = Token.split(sql);
     localPaths = new LocalPaths(query);
-    List<List<Token>> all = divide(query);
+    List<List<Token>> all = splitStatements(query);
     for (int i = 0; i < all.size(); i++) {
       List<Token> tokens = all.get(i);
       requireKind(tokens.getFirst(), i == all.size() - 1);
@@ -181,7 +181,7 @@ public final class QueryText {
     return readsRawCsv;
   }
 
-  private static List<List<Token>> divide(List<Token> tokens) {
+  private static List<List<Token>> splitStatements(List<Token> tokens) {
     List<List<Token>> all = new ArrayList<>();
     for (int i = 0, first = 0; i <= tokens.size(); i++) {
       if (i == tokens.size() || tokens.get(i).is(";")) {
@@ -197,7 +197,7 @@ public final class QueryText {
   }
 
   private static void requireKind(Token first, boolean last) {
-    if (!(last ? QUERIES : PREPARATIONS).contains(first.keyword())) {
+    if (!(last ? RESULT_KEYWORDS : SETUP_KEYWORDS).contains(first.keyword())) {
       String start = "begins with '" + Text.printable(first.value()) + "'";
       throw last
           ? invalid("its last statement " + start, "end the query with a SELECT")
@@ -216,7 +216,7 @@ public final class QueryText {
       Token name = tokens.get(i + 2);
       if (CSV_READERS.contains(tokens.get(i).name())
           && tokens.get(i + 1).is("(")
-          && (name.value().startsWith(StoredName.SCHEME) || localPaths.includes(name))
+          && (name.value().startsWith(StoredName.SCHEME) || localPaths.isLocalPath(name))
           && tokens.get(i + 3).is(")")) {
         text.append(sql, copied, tokens.get(i).start())
             .append(SqlQuotes.string(name.value()))
@@ -234,12 +234,12 @@ public final class QueryText {
     List<Token> tokens = Token.split(sql);
     Deque<Scope> scopes = new ArrayDeque<>(List.of(new Scope("", false)));
     boolean tableFollows = false;
-    String before = "";
+    String previousName = "";
     for (int i = 0; i < tokens.size() && !scopes.isEmpty(); i++) {
       Token token = tokens.get(i);
       Scope scope = scopes.element();
       if (token.value().startsWith(StoredName.SCHEME)
-          || (tableFollows && localPaths.includes(token))
+          || (tableFollows && localPaths.isLocalPath(token))
           || (tableFollows && sql.startsWith("'" + StoredName.INPUTS + "'", token.start()))) {
         addName(token.value(), tableFollows, scope);
         if (tableFollows) {
@@ -248,17 +248,17 @@ public final class QueryText {
       } else if (scope.firstArgument
           && READER.matcher(scope.function).matches()
           && isWholeArgument(tokens, i)
-          && localPaths.includes(token)) {
+          && localPaths.isLocalPath(token)) {
         addName(token.value(), false, scope);
         copies.put(token, SqlQuotes.string(StoredName.path(token.value())));
       }
-      noteWord(before, token);
+      inspectToken(previousName, token);
       boolean beforeTable =
           BEFORE_TABLE.contains(token.keyword())
-              && !before.equals("distinct")
+              && !previousName.equals("distinct")
               && !CALLS_WITH_FROM.contains(scope.function);
       switch (token.keyword()) {
-        case "(" -> scopes.push(new Scope(before, tableFollows));
+        case "(" -> scopes.push(new Scope(previousName, tableFollows));
         case "[" -> scopes.push(scope.innerList());
         case "," -> scope.firstArgument &= scope.list;
         case ")", "]" -> scopes.pop();
@@ -269,7 +269,7 @@ public final class QueryText {
           beforeTable
               || (token.is("(") && tableFollows)
               || (scope.listsTables && (token.is(",") || token.is(":")));
-      before = token.name();
+      previousName = token.name();
     }
     if (scopes.size() != 1) {
       throw invalid("its brackets do not match", "check for a missing or extra bracket");
@@ -300,12 +300,12 @@ public final class QueryText {
     }
   }
 
-  private void noteWord(String before, Token token) {
+  private void inspectToken(String previousName, Token token) {
     mentionsFilename |= token.name().equals("filename");
     repeatable &=
         !VOLATILE_WORD.matcher(token.name()).matches()
-            && !(token.is("(") && VOLATILE_CALL.matcher(before).matches())
-            && !(token.is("sample") && before.equals("using"));
+            && !(token.is("(") && VOLATILE_CALL.matcher(previousName).matches())
+            && !(token.is("sample") && previousName.equals("using"));
   }
 
   private static Set<String> words(String list) {

@@ -73,7 +73,7 @@ public record StoredName(String text, BucketName bucket, KeySelection keys) {
   }
 
   /// The prefix that precedes the key in the label of each matching file.
-  public String labelHead() {
+  public String labelPrefix() {
     return local() ? "" : SCHEME + bucket + "/";
   }
 
@@ -81,7 +81,7 @@ public record StoredName(String text, BucketName bucket, KeySelection keys) {
   /// name (see `TemporaryNames`).
   public boolean findsTemporary(String label) {
     return !keys.single()
-        && TemporaryNames.occurIn(keys.path(label.substring(labelHead().length())));
+        && TemporaryNames.occurIn(keys.path(label.substring(labelPrefix().length())));
   }
 
   /// Whether this is a folder or pattern that matches the input without explicitly asking for
@@ -97,6 +97,7 @@ public record StoredName(String text, BucketName bucket, KeySelection keys) {
       return keys.selects(label) && !keys.path(label).matches("(?s)(?:~|(?:.*/)?\\.{0,2})/.*");
     }
     return meansInputs()
-        || (label.startsWith(labelHead()) && keys.selects(label.substring(labelHead().length())));
+        || (label.startsWith(labelPrefix())
+            && keys.selects(label.substring(labelPrefix().length())));
   }
 }

@@ -27,7 +27,7 @@ public enum TypeConflict {
     /// Returns the choice for a table. An answer for any of its files applies to the whole table.
     public static Choice of(Answers answers, Stream<String> labels) {
       return labels
-          .flatMap(label -> answers.to(Answers.Question.TYPES, label).stream())
+          .flatMap(label -> answers.answerFor(Answers.Question.TYPES, label).stream())
           .findFirst()
           .map(word -> word.equals("text") ? TEXT : CONVERT)
           .orElse(ASK);

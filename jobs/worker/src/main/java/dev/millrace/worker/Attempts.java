@@ -23,7 +23,7 @@ import java.util.Set;
 final class Attempts {
   /// The memory limit for kept results. Beyond it the oldest are dropped, which only means that a
   /// new balancer would rerun their tasks.
-  static final long KEPT_BYTES = 16 * ByteUnits.MIB;
+  static final long MAX_KEPT_BYTES = 16 * ByteUnits.MIB;
 
   @GuardedBy("this")
   private final Map<AttemptId, LocalAttempt> inFlight = new HashMap<>();
@@ -60,7 +60,7 @@ final class Attempts {
     release(order.attempt());
     kept.put(order.attempt(), HeldAttempt.of(order, Optional.of(result)));
     keptBytes += result.weightBytes();
-    while (keptBytes > KEPT_BYTES) {
+    while (keptBytes > MAX_KEPT_BYTES) {
       release(kept.firstEntry().getKey());
     }
     return true;

@@ -39,9 +39,9 @@ import org.jspecify.annotations.Nullable;
 /// several files are finished concurrently while the next one is written.
 final class FilesOutput extends TaskOutput {
   /// How many files may be waiting to become durable, in addition to the one being written.
-  private static final int MAX_ENDING = 16;
+  private static final int MAX_FINISHING_FILES = 16;
 
-  private static final Executor ENDS =
+  private static final Executor FINISH_EXECUTOR =
       end -> Thread.ofVirtual().name("millrace-file-end").start(end);
 
   /// A file that is being written or finished.
@@ -54,7 +54,7 @@ final class FilesOutput extends TaskOutput {
   private final LocalAttempt attempt;
   private final Set<String> names = new HashSet<>();
   private final Deque<FinishingFile> finishingFiles = new ArrayDeque<>();
-  private final List<TaskFile> ended = new ArrayList<>();
+  private final List<TaskFile> finished = new ArrayList<>();
   private final List<Manifest> manifests = new ArrayList<>();
   private @Nullable OpenFile open;
   private long tableBytes = FileTable.HEAD_BYTES;
@@ -83,7 +83,7 @@ final class FilesOutput extends TaskOutput {
           "file '%s' of the result: piece %s wrote it twice: give each its own name"
               .formatted(Text.printable(name), order.task()));
     }
-    endOpen(ENDS);
+    startFinishingOpenFile(FINISH_EXECUTOR);
     VersionId version =
         JobVersions.ofFile(
             order.job().job(), order.task().task(), order.tried().number(), names.size() - 1);
@@ -93,7 +93,7 @@ final class FilesOutput extends TaskOutput {
   }
 
   @Override
-  void take(byte[] source, int offset, int length) {
+  void writeChecked(byte[] source, int offset, int length) {
     OpenFile file = open;
     Check.that(file != null, "a program whose answer is files wrote before it began one");
     if (file != null && length > 0) {
@@ -101,7 +101,7 @@ final class FilesOutput extends TaskOutput {
     }
   }
 
-  private void endOpen(Executor executor) {
+  private void startFinishingOpenFile(Executor executor) {
     OpenFile file = open;
     if (file == null) {
       return;
@@ -110,12 +110,12 @@ final class FilesOutput extends TaskOutput {
     finishingFiles.add(
         new FinishingFile(
             file, CompletableFuture.supplyAsync(() -> file.writer().finish(true), executor)));
-    while (finishingFiles.size() > MAX_ENDING) {
-      attempt.outside(this::takeFirst);
+    while (finishingFiles.size() > MAX_FINISHING_FILES) {
+      attempt.runWithoutSlot(this::awaitOldestFile);
     }
   }
 
-  private void takeFirst() {
+  private void awaitOldestFile() {
     FinishingFile first = finishingFiles.remove();
     Written written;
     try {
@@ -132,13 +132,13 @@ final class FilesOutput extends TaskOutput {
             written.sizeBytes(),
             written.md5().orElseThrow(),
             manifest.extents().size());
-    ended.add(file);
+    finished.add(file);
     tableBytes += FileTable.sizeBytes(file);
-    if (tableBytes > LocalAttempt.STATE_BYTES) {
+    if (tableBytes > LocalAttempt.MAX_STATE_BYTES) {
       throw new MillraceException(
           ErrorCode.TOO_LARGE,
           "piece %s: the names of its files take more than the %s allowed for a piece: write fewer files, or use shorter names"
-              .formatted(order.task(), ByteUnits.format(LocalAttempt.STATE_BYTES)));
+              .formatted(order.task(), ByteUnits.format(LocalAttempt.MAX_STATE_BYTES)));
     }
   }
 
@@ -155,18 +155,18 @@ final class FilesOutput extends TaskOutput {
   }
 
   @Override
-  boolean wroteNothing() {
+  boolean finishesWithoutWaiting() {
     return names.isEmpty();
   }
 
   @Override
   Part finish(Bytes state) {
     Check.that(state.length() == 0, "a program whose answer is files returned a state");
-    endOpen(Runnable::run); // This thread has nothing else to do.
+    startFinishingOpenFile(Runnable::run); // This thread has nothing else to do.
     while (!finishingFiles.isEmpty()) {
-      takeFirst();
+      awaitOldestFile();
     }
-    Part part = new Part(Manifest.concatenation(manifests), FileTable.write(ended));
+    Part part = new Part(Manifest.concatenation(manifests), FileTable.write(finished));
     manifests.clear(); // The chunks now belong to the result.
     return part;
   }

@@ -52,7 +52,7 @@ import org.slf4j.LoggerFactory;
 /// interrupted. If the thread never returns from a plug-in, the attempt ends without it.
 final class LocalAttempt implements Runnable {
   /// The maximum size of the state that a task returns, which is stored in a row of the catalog.
-  static final long STATE_BYTES = TaskResult.STATE_BYTES;
+  static final long MAX_STATE_BYTES = TaskResult.STATE_BYTES;
 
   private static final Logger LOG = LoggerFactory.getLogger(LocalAttempt.class);
 
@@ -90,7 +90,7 @@ final class LocalAttempt implements Runnable {
   private volatile boolean cancelled;
   private volatile Consumer<MillraceException> cancelListener = _ -> {};
   private volatile boolean givenUp;
-  private volatile boolean waitsForRoom;
+  private volatile boolean waitsForResources;
   private volatile long bytesRead;
 
   /// @param reports receives each report about the attempt, along with its order
@@ -124,7 +124,7 @@ final class LocalAttempt implements Runnable {
   ///
   /// @param computesHere false if this worker only relays the task to another machine
   Optional<RunningTask> running(LogRequest logs, boolean computesHere) {
-    meter.tick();
+    meter.requestSampleIfOld();
     if (!meter.hasStarted()) {
       return Optional.empty();
     }
@@ -142,8 +142,8 @@ final class LocalAttempt implements Runnable {
   }
 
   TaskStatus status() {
-    meter.tick();
-    return new TaskStatus(order.attempt(), bytesRead, handle.slot(), waitsForRoom);
+    meter.requestSampleIfOld();
+    return new TaskStatus(order.attempt(), bytesRead, handle.slot(), waitsForResources);
   }
 
   void bytesRead(long bytes) {
@@ -155,8 +155,8 @@ final class LocalAttempt implements Runnable {
   }
 
   /// Runs a long blocking action without holding a slot.
-  void outside(Runnable action) {
-    handle.outside(action);
+  void runWithoutSlot(Runnable action) {
+    handle.runWithoutSlot(action);
   }
 
   /// Yields the slot if it is another task's turn, and throws if the attempt was cancelled.
@@ -198,7 +198,7 @@ final class LocalAttempt implements Runnable {
 
   /// Runs this attempt in a pack, and returns the pack's next attempt if there is one.
   private Optional<LocalAttempt> runIn(TaskPacks.Pack pack) {
-    Computed computed = attempt(() -> computeWithReservation(pack)).orElse(null);
+    Computed computed = runOrReportFailure(() -> computeWithReservation(pack)).orElse(null);
     if (computed == null) {
       return Optional.empty();
     }
@@ -206,7 +206,7 @@ final class LocalAttempt implements Runnable {
       return pack.next(this, () -> endInBackground(computed));
     }
     pack.release();
-    if (computed.output().wroteNothing()) {
+    if (computed.output().finishesWithoutWaiting()) {
       end(computed);
       return Optional.empty();
     }
@@ -247,7 +247,7 @@ final class LocalAttempt implements Runnable {
   }
 
   private void end(Computed computed) {
-    attempt(() -> result(computed))
+    runOrReportFailure(() -> result(computed))
         .ifPresent(result -> {
           keepLog();
           report(new TaskReport.Finished(order.attempt(), result, meter.usage()));
@@ -263,7 +263,7 @@ final class LocalAttempt implements Runnable {
   }
 
   /// Runs one phase of the attempt. If it throws, this reports the failure and returns empty.
-  private <T> Optional<T> attempt(Step<T> step) {
+  private <T> Optional<T> runOrReportFailure(Step<T> step) {
     MillraceException why;
     try {
       return Optional.of(step.run());
@@ -316,7 +316,7 @@ final class LocalAttempt implements Runnable {
       return computeInSlot();
     }
     pack.reserve(demand(), this::noteWait);
-    waitsForRoom = false;
+    waitsForResources = false;
     try {
       return computeInSlot();
     } catch (IOException | RuntimeException | Error e) {
@@ -333,7 +333,7 @@ final class LocalAttempt implements Runnable {
   }
 
   private void noteWait() {
-    waitsForRoom = true;
+    waitsForResources = true;
     check();
   }
 
@@ -365,7 +365,7 @@ final class LocalAttempt implements Runnable {
     boolean computed = false;
     try {
       Bytes state = runCall(call, output, context);
-      if (state.length() > STATE_BYTES) {
+      if (state.length() > MAX_STATE_BYTES) {
         throw new MillraceException(
             ErrorCode.BUG,
             "task " + order.task() + ": its state has " + state.length() + " bytes: report this");
@@ -443,7 +443,7 @@ final class LocalAttempt implements Runnable {
     @Override
     public void park() {
       handle.park();
-      meter.tick();
+      meter.requestSampleIfOld();
     }
 
     @Override
@@ -466,7 +466,7 @@ final class LocalAttempt implements Runnable {
 
     @Override
     public void withoutSlot(Runnable wait) {
-      outside(wait);
+      runWithoutSlot(wait);
     }
 
     @Override
@@ -512,7 +512,7 @@ final class LocalAttempt implements Runnable {
     }
 
     @Override
-    public <T extends AutoCloseable> T kept(Class<T> type, Supplier<T> make) {
+    public <T extends AutoCloseable> T cached(Class<T> type, Supplier<T> make) {
       return tools.kept(type, make);
     }
 
@@ -548,7 +548,7 @@ final class LocalAttempt implements Runnable {
       try {
         fail(why);
       } finally {
-        parts.threads().lose();
+        parts.threads().replaceLostThread();
       }
     }
 

@@ -77,9 +77,9 @@ public final class LocalWorker implements Worker {
     this.slots = slots;
     this.programs = programs;
     this.tools = new TaskToolsPool(slots);
-    int most = slots * (PLACES_PER_SLOT + ENDING_PER_SLOT);
-    this.jobs = new LruMap<>(most);
-    this.threads = new TaskThreads(most);
+    int maxActiveTasks = slots * (PLACES_PER_SLOT + ENDING_PER_SLOT);
+    this.jobs = new LruMap<>(maxActiveTasks);
+    this.threads = new TaskThreads(maxActiveTasks);
     var gate = new SliceGate(slots, clock, CpuTime.ofSystem());
     this.parts =
         new LocalAttempt.Parts(
@@ -150,7 +150,7 @@ public final class LocalWorker implements Worker {
     JobId id = order.job().job();
     WorkerJob job =
         jobs.get(id)
-            .filter(known -> known.runs(order.job()))
+            .filter(known -> known.hasProgram(order.job()))
             .orElseGet(() -> new WorkerJob(order.job(), programs));
     jobs.put(id, job);
     LocalAttempt attempt = new LocalAttempt(order, job, this::report, parts);
@@ -172,7 +172,7 @@ public final class LocalWorker implements Worker {
   private void report(TaskOrder order, TaskReport report) {
     switch (report) {
       case TaskReport.LeftSlot _ -> balancer.accept(report);
-      case TaskReport.Finished finished -> balancer.accept(keep(order, finished));
+      case TaskReport.Finished finished -> balancer.accept(retainOrDiscard(order, finished));
       case TaskReport.Failed _ -> {
         attempts.fail(order.attempt());
         balancer.accept(report);
@@ -180,7 +180,7 @@ public final class LocalWorker implements Worker {
     }
   }
 
-  private TaskReport keep(TaskOrder order, TaskReport.Finished finished) {
+  private TaskReport retainOrDiscard(TaskOrder order, TaskReport.Finished finished) {
     if (attempts.finish(order, finished.result())) {
       return finished;
     }
@@ -191,10 +191,10 @@ public final class LocalWorker implements Worker {
   /// Frees a result's chunks in the background, because that waits for disks or the network.
   private void free(HeldAttempt held) {
     Content output = new Content.Chunked(held.result().orElseThrow().output());
-    later(() -> parts.data().discard(held.job(), output));
+    runInBackground(() -> parts.data().discard(held.job(), output));
   }
 
-  private void later(Runnable cleanUp) {
+  private void runInBackground(Runnable cleanUp) {
     try {
       threads.execute(cleanUp);
     } catch (RejectedExecutionException _) {
@@ -234,7 +234,7 @@ public final class LocalWorker implements Worker {
   @Override
   public void endJob(JobId job) {
     attempts.abandon(job);
-    jobs.remove(job).ifPresent(_ -> later(() -> programs.endJob(job)));
+    jobs.remove(job).ifPresent(_ -> runInBackground(() -> programs.endJob(job)));
   }
 
   @Override

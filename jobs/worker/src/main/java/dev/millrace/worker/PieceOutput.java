@@ -15,21 +15,21 @@ import org.jspecify.annotations.Nullable;
 final class PieceOutput extends TaskOutput {
   private final TaskData data;
   private final TaskOrder order;
-  private final boolean writes;
+  private final boolean mayWrite;
   private @Nullable ContentWriter writer;
 
-  /// @param writes whether the program may write output. An aggregating program, such as `count`,
+  /// @param mayWrite whether the program may write output. An aggregating program, such as `count`,
   ///   may not, because its tasks return only a state
-  PieceOutput(TaskData data, TaskOrder order, boolean writes, LocalAttempt attempt) {
+  PieceOutput(TaskData data, TaskOrder order, boolean mayWrite, LocalAttempt attempt) {
     super(order, attempt);
     this.data = data;
     this.order = order;
-    this.writes = writes;
+    this.mayWrite = mayWrite;
   }
 
   @Override
-  void take(byte[] source, int offset, int length) {
-    Check.that(writes, "an instruction that aggregates wrote output");
+  void writeChecked(byte[] source, int offset, int length) {
+    Check.that(mayWrite, "an instruction that aggregates wrote output");
     if (length == 0) {
       return;
     }
@@ -47,7 +47,7 @@ final class PieceOutput extends TaskOutput {
   }
 
   @Override
-  boolean wroteNothing() {
+  boolean finishesWithoutWaiting() {
     return writer == null;
   }
 

@@ -21,7 +21,7 @@ final class ReducedOutput extends TaskOutput {
   }
 
   @Override
-  void take(byte[] source, int offset, int length) {
+  void writeChecked(byte[] source, int offset, int length) {
     writer.write(source, offset, length);
     sizeBytes += length;
   }
@@ -38,7 +38,7 @@ final class ReducedOutput extends TaskOutput {
   }
 
   @Override
-  boolean wroteNothing() {
+  boolean finishesWithoutWaiting() {
     return sizeBytes <= Limits.INLINE_BYTES;
   }
 

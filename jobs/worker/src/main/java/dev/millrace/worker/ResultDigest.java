@@ -18,7 +18,7 @@ final class ResultDigest {
 
   /// Names, counters and state are hashed separately, so that output bytes can't be mistaken for
   /// them.
-  private final MessageDigest rest = Digests.sha256();
+  private final MessageDigest metadata = Digests.sha256();
 
   private long outputBytes;
 
@@ -34,16 +34,16 @@ final class ResultDigest {
   Sha256 finish(Bytes state, Map<String, Long> counters) {
     new TreeMap<>(counters).forEach((name, count) -> add('c', name.getBytes(UTF_8), count));
     add('s', state.toArray(), 0);
-    return new Sha256(Bytes.copyOf(rest.digest(output.digest())));
+    return new Sha256(Bytes.copyOf(metadata.digest(output.digest())));
   }
 
   private void add(char kind, byte[] bytes, long number) {
-    rest.update(
+    metadata.update(
         ByteBuffer.allocate(Character.BYTES + Integer.BYTES + Long.BYTES)
             .putChar(kind)
             .putInt(bytes.length)
             .putLong(number)
             .array());
-    rest.update(bytes);
+    metadata.update(bytes);
   }
 }

@@ -22,29 +22,29 @@ final class SpareSlots {
     this.permits = new Semaphore(slots - 1);
   }
 
-  /// If a slot is free, calls `step` repeatedly on another thread in that slot, until it returns
-  /// false or another task needs the slot. The time is charged to the job.
-  void offer(JobId job, Priority priority, BooleanSupplier step) {
+  /// If a slot is free, calls `doSomeWork` repeatedly on another thread in that slot, until it
+  /// returns false or another task needs the slot. The time is charged to the job.
+  void offer(JobId job, Priority priority, BooleanSupplier doSomeWork) {
     if (gate.running() >= slots || !permits.tryAcquire()) {
       return;
     }
     try {
-      threads.execute(() -> offerToIdleSlot(gate.handle(job, priority), step));
+      threads.execute(() -> offerToIdleSlot(gate.handle(job, priority), doSomeWork));
     } catch (RejectedExecutionException _) {
       // The worker is closing, and the task does its work alone.
       permits.release();
     }
   }
 
-  private void offerToIdleSlot(SlotHandle handle, BooleanSupplier step) {
+  private void offerToIdleSlot(SlotHandle handle, BooleanSupplier doSomeWork) {
     try {
       // Abandoning the slot handle first makes it take a slot if one is free, but never wait for
       // one.
       handle.abandon();
       handle.enter();
-      boolean wanted = handle.slot() > 0;
-      while (wanted && gate.waiting() == 0) {
-        wanted = step.getAsBoolean();
+      boolean hasMoreWork = handle.slot() > 0;
+      while (hasMoreWork && gate.waiting() == 0) {
+        hasMoreWork = doSomeWork.getAsBoolean();
       }
     } finally {
       handle.leave();

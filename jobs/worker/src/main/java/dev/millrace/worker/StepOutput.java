@@ -36,7 +36,7 @@ final class StepOutput extends TaskOutput {
   }
 
   @Override
-  void take(byte[] source, int offset, int length) {
+  void writeChecked(byte[] source, int offset, int length) {
     throw new IllegalStateException("bug: a step wrote to its task's output");
   }
 
@@ -47,7 +47,7 @@ final class StepOutput extends TaskOutput {
 
   /// Always true, because nothing is left to wait for once [#run] has returned.
   @Override
-  boolean wroteNothing() {
+  boolean finishesWithoutWaiting() {
     return true;
   }
 

@@ -31,7 +31,7 @@ final class StoredPieceInput implements PieceInput {
   private final TaskData data;
   private final LocalAttempt attempt;
   private List<Segment> segments;
-  private int opened = -1;
+  private int openInputIndex = -1;
   private @Nullable ContentReader reader;
   private FileAttributes openedFile = FileAttributes.NONE;
   private long pieceBytes;
@@ -39,9 +39,9 @@ final class StoredPieceInput implements PieceInput {
 
   /// How much each byte read counts toward the task's progress. It is below 1 if the program has
   /// announced that it will read more bytes than the piece has.
-  private double share = 1;
+  private double progressPerByte = 1;
 
-  private boolean slow;
+  private boolean lastReadWasSlow;
 
   private StoredPieceInput(List<InputPart> inputs, TaskData data, LocalAttempt attempt) {
     this.inputs = inputs;
@@ -60,18 +60,19 @@ final class StoredPieceInput implements PieceInput {
             .toList();
     input.pieceBytes = input.sizeBytes();
     switch (split) {
-      case Split.Lines _ -> input.move(RecordBoundaries.LINES);
-      case Split.Records records -> input.move(RecordBoundaries.afterLine(records.end()));
+      case Split.Lines _ -> input.alignSegments(RecordBoundaries.LINES);
+      case Split.Records records -> input.alignSegments(RecordBoundaries.afterLine(records.end()));
       case Split.Bytes _, Split.WholeFile _ -> {}
     }
     return input;
   }
 
-  private void move(RecordBoundaries boundaries) {
+  private void alignSegments(RecordBoundaries boundaries) {
     byte[] frame = new byte[Limits.FRAME_BYTES];
     segments =
         segments.stream()
-            .map(segment -> boundaries.move(segment, new InputBytes(this, segment, frame)))
+            .map(
+                segment -> boundaries.alignToRecords(segment, new InputBytes(this, segment, frame)))
             .toList();
   }
 
@@ -82,7 +83,7 @@ final class StoredPieceInput implements PieceInput {
 
   @Override
   public void willRead(long bytes) {
-    share = bytes > pieceBytes ? (double) pieceBytes / bytes : 1;
+    progressPerByte = bytes > pieceBytes ? (double) pieceBytes / bytes : 1;
   }
 
   @Override
@@ -96,7 +97,7 @@ final class StoredPieceInput implements PieceInput {
     int n = readAt(segment, segment.offset() + position, target, offset, most);
     if (n > 0) {
       read += n;
-      attempt.bytesRead((long) (read * share));
+      attempt.bytesRead((long) (read * progressPerByte));
     }
     return n;
   }
@@ -158,8 +159,8 @@ final class StoredPieceInput implements PieceInput {
     // Reads end at multiples of the reader's step size, so that they cover whole encrypted frames.
     int step = current.stepBytes(at);
     int n = (int) Math.min(length, step - at % step);
-    if (slow) {
-      attempt.outside(() -> readTimed(current, at, target, offset, n));
+    if (lastReadWasSlow) {
+      attempt.runWithoutSlot(() -> readTimed(current, at, target, offset, n));
     } else {
       readTimed(current, at, target, offset, n);
     }
@@ -178,18 +179,18 @@ final class StoredPieceInput implements PieceInput {
   private void readTimed(ContentReader from, long at, byte[] target, int offset, int length) {
     long begin = attempt.nanoTime();
     from.read(at, target, offset, length);
-    slow = attempt.nanoTime() - begin >= SLOW_NANOS;
+    lastReadWasSlow = attempt.nanoTime() - begin >= SLOW_NANOS;
   }
 
   private ContentReader reader(int index) {
     ContentReader current = reader;
-    if (current == null || opened != index) {
+    if (current == null || openInputIndex != index) {
       InputPart input = inputs.get(index);
       Stored stored = input.stored().orElseGet(() -> data.input(input));
       current = data.open(stored);
       openedFile = stored.file();
       reader = current;
-      opened = index;
+      openInputIndex = index;
     }
     return current;
   }

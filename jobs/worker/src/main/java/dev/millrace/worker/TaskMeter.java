@@ -30,7 +30,7 @@ final class TaskMeter {
   private final AtomicLong peakMemoryBytes = new AtomicLong();
   private volatile long startedNanos;
   private volatile @Nullable Sample latest;
-  private volatile boolean due;
+  private volatile boolean sampleIsDue;
   private @Nullable ExternalWork program;
 
   TaskMeter(SlotHandle handle, Clock clock) {
@@ -49,13 +49,13 @@ final class TaskMeter {
 
   /// Asks for a sample if the last one is old. This keeps the clock out of [#sampleIfDue], which
   /// runs for every read and write.
-  void tick() {
+  void requestSampleIfOld() {
     Sample last = latest;
-    due = last != null && clock.nanoTime() - last.atNanos() >= SAMPLE_NANOS;
+    sampleIsDue = last != null && clock.nanoTime() - last.atNanos() >= SAMPLE_NANOS;
   }
 
   void sampleIfDue() {
-    if (due && handle.isCurrentThread()) {
+    if (sampleIsDue && handle.isCurrentThread()) {
       sample(Objects.requireNonNull(latest));
     }
   }
@@ -73,7 +73,7 @@ final class TaskMeter {
               (int) (100 * (cpuNanos - last.cpuNanos()) / (now - last.atNanos())),
               memoryBytes);
     }
-    due = false;
+    sampleIsDue = false;
   }
 
   /// Runs `work`, and meters the external program's resource usage while it runs.

@@ -71,7 +71,7 @@ abstract sealed class TaskOutput extends OutputStream
     if (digest.isPresent()) {
       digest.get().write(source, offset, length);
     }
-    take(source, offset, length);
+    writeChecked(source, offset, length);
   }
 
   final long writtenBytes() {
@@ -87,13 +87,13 @@ abstract sealed class TaskOutput extends OutputStream
   }
 
   /// Writes bytes that have already been checked against the output limit.
-  abstract void take(byte[] source, int offset, int length);
+  abstract void writeChecked(byte[] source, int offset, int length);
 
   /// Starts a new output file. Calling this is a bug in the program unless the job produces files.
   abstract void beginFile(String name);
 
   /// Whether finishing the output requires no wait for disks.
-  abstract boolean wroteNothing();
+  abstract boolean finishesWithoutWaiting();
 
   /// A task's finished output.
   ///

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 final class TaskPacks {
   /// A pack takes no further task once it has held its reservation for this long. This bounds the
   /// delay for other commands on the machine that wait for memory or cores.
-  static final long MAX_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+  static final long MAX_PACK_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
   private final Reservations reservations;
   private final Clock clock;
@@ -75,7 +75,7 @@ final class TaskPacks {
     /// Runs `leaveSlot`, and returns the attempt that has joined the pack in the meantime. If there
     /// is none, the reservation has been released.
     Optional<LocalAttempt> next(LocalAttempt computed, Runnable leaveSlot) {
-      if (clock.nanoTime() - reservedNanos >= MAX_NANOS) {
+      if (clock.nanoTime() - reservedNanos >= MAX_PACK_NANOS) {
         release();
         leaveSlot.run();
         return Optional.empty();

@@ -9,18 +9,18 @@ import java.util.concurrent.TimeUnit;
 /// *lost*, and is replaced. Thread-safe.
 final class TaskThreads {
   private static final long IDLE_SECONDS = 30;
-  private static final long LOOK_MILLIS = 50;
+  private static final long POLL_MILLIS = 50;
 
-  private final int most;
+  private final int maxThreads;
   private final ThreadPoolExecutor pool;
 
-  /// @param most the maximum number of threads, not counting lost ones
-  TaskThreads(int most) {
-    this.most = most;
+  /// @param maxThreads the maximum number of threads, not counting lost ones
+  TaskThreads(int maxThreads) {
+    this.maxThreads = maxThreads;
     this.pool =
         new ThreadPoolExecutor(
-            most,
-            most,
+            maxThreads,
+            maxThreads,
             IDLE_SECONDS,
             TimeUnit.SECONDS,
             new LinkedBlockingQueue<>(), // bounded by the worker's task limit
@@ -38,7 +38,7 @@ final class TaskThreads {
   }
 
   /// Grows the pool to replace a lost thread.
-  synchronized void lose() {
+  synchronized void replaceLostThread() {
     pool.setMaximumPoolSize(pool.getMaximumPoolSize() + 1);
     pool.setCorePoolSize(pool.getMaximumPoolSize());
   }
@@ -62,11 +62,12 @@ final class TaskThreads {
   void awaitEnd() {
     while (busy()) {
       pool.shutdown(); // Wakes all idle threads. The pool wakes one, which may be a lost one.
-      Waits.uninterrupted(() -> pool.awaitTermination(LOOK_MILLIS, TimeUnit.MILLISECONDS));
+      Waits.uninterrupted(() -> pool.awaitTermination(POLL_MILLIS, TimeUnit.MILLISECONDS));
     }
   }
 
   private synchronized boolean busy() {
-    return !pool.getQueue().isEmpty() || pool.getPoolSize() > pool.getMaximumPoolSize() - most;
+    return !pool.getQueue().isEmpty()
+        || pool.getPoolSize() > pool.getMaximumPoolSize() - maxThreads;
   }
 }

@@ -8,14 +8,14 @@ import java.util.Deque;
 /// most recently used first. Thread-safe.
 final class TaskToolsPool implements AutoCloseable {
   @GuardedBy("this")
-  private int most;
+  private int maxIdle;
 
   @GuardedBy("this")
   private final Deque<TaskTools> idle = new ArrayDeque<>();
 
-  /// @param most the maximum number of idle instances to keep
-  TaskToolsPool(int most) {
-    this.most = most;
+  /// @param maxIdle the maximum number of idle instances to keep
+  TaskToolsPool(int maxIdle) {
+    this.maxIdle = maxIdle;
   }
 
   synchronized TaskTools take() {
@@ -30,7 +30,7 @@ final class TaskToolsPool implements AutoCloseable {
   }
 
   private synchronized boolean keep(TaskTools tools) {
-    if (idle.size() >= most) {
+    if (idle.size() >= maxIdle) {
       return false;
     }
     idle.push(tools);
@@ -42,6 +42,6 @@ final class TaskToolsPool implements AutoCloseable {
   public synchronized void close() {
     idle.forEach(TaskTools::close);
     idle.clear();
-    most = 0;
+    maxIdle = 0;
   }
 }

@@ -31,7 +31,7 @@ final class WorkerJob {
   private @Nullable Program pinned;
 
   @GuardedBy("this")
-  private @Nullable LaterStage later;
+  private @Nullable LaterStage laterStage;
 
   WorkerJob(JobProgram job, LocalPrograms programs) {
     this.job = job;
@@ -47,7 +47,7 @@ final class WorkerJob {
     }
   }
 
-  boolean runs(JobProgram other) {
+  boolean hasProgram(JobProgram other) {
     return job.equals(other);
   }
 
@@ -87,7 +87,7 @@ final class WorkerJob {
   /// the previous stage's results, because a lost result may have been replaced.
   synchronized LaterStage later(TaskOrder order, TaskData data) {
     int number = order.task().stage();
-    LaterStage made = later;
+    LaterStage made = laterStage;
     if (made == null
         || made.number() != number
         || order.tried().number() > 1
@@ -99,7 +99,7 @@ final class WorkerJob {
               .filter(carried -> !carried.isEmpty())
               .orElseGet(() -> data.results(number - 1));
       made = new LaterStage(number, stageOf(call(data), order, parts), parts);
-      later = made;
+      laterStage = made;
     }
     return made;
   }
@@ -107,7 +107,7 @@ final class WorkerJob {
   /// Drops the previous stage's cached results so that they are reread, because a lost result may
   /// be replaced.
   synchronized void forgetStage() {
-    later = null;
+    laterStage = null;
   }
 
   private static Stage stageOf(Call call, TaskOrder order, List<TaskResult> results) {

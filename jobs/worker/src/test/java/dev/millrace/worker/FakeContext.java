@@ -42,7 +42,7 @@ public class FakeContext implements TaskContext {
 
   /// Creates a new object each time.
   @Override
-  public <T extends AutoCloseable> T kept(Class<T> type, Supplier<T> make) {
+  public <T extends AutoCloseable> T cached(Class<T> type, Supplier<T> make) {
     return make.get();
   }
 

@@ -221,7 +221,7 @@ final class LocalWorkerTest {
   void theOldestResultsAreForgottenWhenNoBalancerReleasesThem() {
     TaskProbe.Work counting =
         (_, _, context) -> IntStream.range(0, 10_000).forEach(i -> context.add("c" + i, 1));
-    long fitting = Attempts.KEPT_BYTES / start(1, counting).end.join().weightBytes();
+    long fitting = Attempts.MAX_KEPT_BYTES / start(1, counting).end.join().weightBytes();
     AttemptId oldest = held().getFirst();
     for (int i = 0; i < fitting; i++) {
       start(1, counting).end.join();
@@ -296,7 +296,7 @@ final class LocalWorkerTest {
     AtomicInteger made = new AtomicInteger();
     AtomicBoolean stop = new AtomicBoolean();
     for (int job = 1; job <= 5; job++) {
-      start(job, (_, _, context) -> context.kept(Kept.class, () -> Kept.made(open, made)))
+      start(job, (_, _, context) -> context.cached(Kept.class, () -> Kept.made(open, made)))
           .end
           .join();
     }
@@ -306,7 +306,7 @@ final class LocalWorkerTest {
           start(
               job,
               (_, _, context) -> {
-                context.kept(Kept.class, () -> Kept.made(open, made));
+                context.cached(Kept.class, () -> Kept.made(open, made));
                 untilTold(stop, context);
               });
       if (job == 1) {

@@ -26,7 +26,7 @@ final class TaskThreadsTest {
     threads.execute(never::acquireUninterruptibly);
     threads.execute(() -> next.complete(true));
     assertThat(next).isNotDone();
-    threads.lose();
+    threads.replaceLostThread();
     assertThat(next.join()).isTrue();
   }
 
@@ -36,7 +36,7 @@ final class TaskThreadsTest {
     threads.execute(never::acquireUninterruptibly);
     threads.execute(() -> ran.set(true));
     threads.shutdown();
-    threads.lose();
+    threads.replaceLostThread();
     threads.awaitEnd();
     assertThat(ran).isTrue();
   }

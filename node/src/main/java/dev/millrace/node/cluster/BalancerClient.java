@@ -30,14 +30,14 @@ import javax.net.ssl.SSLContext;
 public final class BalancerClient implements AutoCloseable {
   /// How long to wait for the leader to say which balancer is the primary. This is long enough for
   /// several elections.
-  private static final Duration LOOK_UP = Duration.ofSeconds(9);
+  private static final Duration PRIMARY_LOOKUP_TIMEOUT = Duration.ofSeconds(9);
 
   /// How long a call is retried after its first failure, as long as the masters respond.
-  private static final Duration TAKEOVER = Duration.ofSeconds(30);
+  private static final Duration FAILOVER_RETRY_TIME = Duration.ofSeconds(30);
 
   /// How long a caller that is waiting for a job keeps retrying, even while there is no leader.
-  /// Without a leader, other calls fail after one [#LOOK_UP].
-  private static final Duration OUTAGE = Duration.ofSeconds(60);
+  /// Without a leader, other calls fail after one [#PRIMARY_LOOKUP_TIMEOUT].
+  private static final Duration OUTAGE_RETRY_TIME = Duration.ofSeconds(60);
 
   /// The timeout of one request for a job's result. The primary holds the request for at most a
   /// second.
@@ -49,8 +49,8 @@ public final class BalancerClient implements AutoCloseable {
   private final Peers peers;
   private final Clock clock;
   private final MemberApis members;
-  private final Registration watching;
-  private volatile Optional<NodeId> known = Optional.empty();
+  private final Registration mapSubscription;
+  private volatile Optional<NodeId> cachedPrimary = Optional.empty();
 
   /// @param contexts returns the TLS context for connecting to a member's data port
   public BalancerClient(
@@ -59,7 +59,7 @@ public final class BalancerClient implements AutoCloseable {
     this.peers = peers;
     this.clock = clock;
     this.members = new MemberApis(contexts);
-    this.watching = view.onChange(this::leaveSilentNodes);
+    this.mapSubscription = view.onChange(this::abortCallsToUnresponsiveNodes);
   }
 
   public Jobs jobs(ContentStore content, IdSource ids) {
@@ -78,16 +78,16 @@ public final class BalancerClient implements AutoCloseable {
 
   /// Aborts calls to suspect and lost nodes. Connections to a suspended process stay open, so their
   /// callers would otherwise keep waiting.
-  private void leaveSilentNodes() {
-    view.map().members().stream().filter(BalancerClient::silent).forEach(members::breakOff);
+  private void abortCallsToUnresponsiveNodes() {
+    view.map().members().stream().filter(BalancerClient::isUnresponsive).forEach(members::breakOff);
   }
 
-  private static boolean silent(Member member) {
+  private static boolean isUnresponsive(Member member) {
     return member.liveness() == Liveness.SUSPECT || member.liveness() == Liveness.LOST;
   }
 
   private <T> T withLongTimeout(Function<Member, T> call) {
-    long endNanos = clock.nanoTime() + OUTAGE.toNanos();
+    long endNanos = clock.nanoTime() + OUTAGE_RETRY_TIME.toNanos();
     while (true) {
       try {
         return atPrimary(call);
@@ -103,16 +103,16 @@ public final class BalancerClient implements AutoCloseable {
   private <T> T atPrimary(Function<Member, T> call) {
     long endNanos = 0;
     for (boolean first = true; ; first = false) {
-      Optional<Member> primary = find();
+      Optional<Member> primary = findPrimary();
       try {
-        return call.apply(primary.orElseThrow(BalancerClient::none));
+        return call.apply(primary.orElseThrow(BalancerClient::noBalancerError));
       } catch (MillraceException e) {
         if (!e.code().isOutage()) {
           throw e;
         }
-        known = Optional.empty();
+        cachedPrimary = Optional.empty();
         if (first) {
-          endNanos = clock.nanoTime() + TAKEOVER.toNanos();
+          endNanos = clock.nanoTime() + FAILOVER_RETRY_TIME.toNanos();
         } else if (clock.nanoTime() - endNanos >= 0) {
           throw e;
         } else {
@@ -122,16 +122,16 @@ public final class BalancerClient implements AutoCloseable {
     }
   }
 
-  private Optional<Member> find() {
-    Optional<NodeId> primary = known;
+  private Optional<Member> findPrimary() {
+    Optional<NodeId> primary = cachedPrimary;
     if (primary.isEmpty()) {
-      primary = peers.callLeader(BalancerCalls.PRIMARY, Done.DONE, LOOK_UP);
-      known = primary;
+      primary = peers.callLeader(BalancerCalls.PRIMARY, Done.DONE, PRIMARY_LOOKUP_TIMEOUT);
+      cachedPrimary = primary;
     }
-    return primary.flatMap(view.map()::member).filter(member -> !silent(member));
+    return primary.flatMap(view.map()::member).filter(member -> !isUnresponsive(member));
   }
 
-  private static MillraceException none() {
+  private static MillraceException noBalancerError() {
     return new MillraceException(
         ErrorCode.UNAVAILABLE,
         "cluster: no balancer (job scheduler) is available: see 'millrace balancers'");
@@ -140,7 +140,7 @@ public final class BalancerClient implements AutoCloseable {
   /// Aborts the calls in progress.
   @Override
   public void close() {
-    watching.close();
+    mapSubscription.close();
     members.close();
   }
 }

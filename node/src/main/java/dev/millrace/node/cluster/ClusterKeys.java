@@ -74,10 +74,10 @@ public final class ClusterKeys {
 
   /// How long each holder may take to share its key ring with a new leader, for which the cluster
   /// is waiting.
-  private static final Duration SHARE_WITHIN = Duration.ofSeconds(3);
+  private static final Duration SHARE_TIMEOUT = Duration.ofSeconds(3);
 
   /// How long a rotation waits for a holder that doesn't respond but hasn't been declared lost.
-  private static final Duration SILENT_HOLDER = Duration.ofMinutes(1);
+  private static final Duration UNRESPONSIVE_HOLDER_TIMEOUT = Duration.ofMinutes(1);
 
   private static final Duration PAUSE = Duration.ofMillis(250);
 
@@ -86,17 +86,17 @@ public final class ClusterKeys {
   private final MasterKeys keys;
   private final ClusterView view;
   private final Peers peers;
-  private final Runnable changed;
+  private final Runnable onKeysChanged;
   private final Clock clock;
   private final Semaphore rotating = new Semaphore(1);
 
-  /// @param changed called when the keys may have changed
+  /// @param onKeysChanged called when the keys may have changed
   public ClusterKeys(
-      MasterKeys keys, ClusterView view, Peers peers, Runnable changed, Clock clock) {
+      MasterKeys keys, ClusterView view, Peers peers, Runnable onKeysChanged, Clock clock) {
     this.keys = keys;
     this.view = view;
     this.peers = peers;
-    this.changed = changed;
+    this.onKeysChanged = onKeysChanged;
     this.clock = clock;
   }
 
@@ -115,7 +115,7 @@ public final class ClusterKeys {
         procedures.serve(
             SHARE,
             (_, recorded) -> {
-              use(recorded);
+              activateIfPrepared(recorded);
               return keys.exportInUse();
             }),
         duties.start(Duty.MASTER_KEYS, this::refresh),
@@ -140,12 +140,12 @@ public final class ClusterKeys {
 
   private void adopt(Bytes exported) {
     keys.adopt(exported);
-    changed.run();
+    onKeysChanged.run();
   }
 
-  private void use(KeyFingerprint recorded) {
+  private void activateIfPrepared(KeyFingerprint recorded) {
     if (keys.usePrepared(recorded)) {
-      changed.run();
+      onKeysChanged.run();
     }
   }
 
@@ -154,16 +154,16 @@ public final class ClusterKeys {
   /// @throws MillraceException UNAVAILABLE if this master lacks the current key, and no node that
   ///   has it responds
   public Registration lead(LeadershipTerm term, KeyRegister register, Procedures procedures) {
-    obtain(register.keyInUse());
+    fetchMissedKey(register.keyInUse());
     return procedures.serve(
         FETCH,
-        (holder, itsKey) -> {
-          use(register.keyInUse());
-          if (itsKey.number() > keys.current() && term.lineage() > 1) {
+        (holder, holderKey) -> {
+          activateIfPrepared(register.keyInUse());
+          if (holderKey.number() > keys.current() && term.lineage() > 1) {
             // The cluster was recovered from a master that had missed a rotation.
             changeExclusively(() -> {
-              keys.adoptSuccessors(peers.call(holder, SHARE, itsKey, TIMEOUT));
-              changed.run();
+              keys.adoptSuccessors(peers.call(holder, SHARE, holderKey, TIMEOUT));
+              onKeysChanged.run();
               register.useKey(keys.mark());
             });
           }
@@ -173,8 +173,8 @@ public final class ClusterKeys {
         });
   }
 
-  private void obtain(KeyFingerprint recorded) {
-    use(recorded);
+  private void fetchMissedKey(KeyFingerprint recorded) {
+    activateIfPrepared(recorded);
     Iterator<Member> others =
         holders()
             .sorted(Comparator.comparing(holder -> holder.liveness() != Liveness.OPEN))
@@ -188,7 +188,7 @@ public final class ClusterKeys {
       }
       NodeId other = others.next().id();
       try {
-        adopt(peers.call(other, SHARE, recorded, SHARE_WITHIN));
+        adopt(peers.call(other, SHARE, recorded, SHARE_TIMEOUT));
       } catch (MillraceException e) {
         LOG.warn("event=keys-not-shared node={} reason=\"{}\"", other, e.getMessage());
       }
@@ -211,7 +211,7 @@ public final class ClusterKeys {
             "the new key didn't reach a quorum of masters: start the masters that are down");
       }
       register.useKey(key);
-      use(key);
+      activateIfPrepared(key);
       for (NodeId holder : reached) {
         notifyHolder(holder)
             .ifPresent(failure ->
@@ -225,14 +225,14 @@ public final class ClusterKeys {
   /// Prepares a new key. This is mutually exclusive with [#refresh], so that a deposed leader can't
   /// replace a key that it has acknowledged to its successor.
   private synchronized KeyFingerprint prepare(KeyRegister register) {
-    use(register.settledKey());
+    activateIfPrepared(register.settledKey());
     return keys.prepareKey();
   }
 
   /// Waits until each holder has the prepared key or is lost, and returns those that have it.
   private Set<NodeId> distribute() {
     Set<NodeId> reached = new HashSet<>(Set.of(view.self()));
-    long endNanos = clock.nanoTime() + SILENT_HOLDER.toNanos();
+    long endNanos = clock.nanoTime() + UNRESPONSIVE_HOLDER_TIMEOUT.toNanos();
     while (true) {
       Optional<NodeId> next =
           holders()

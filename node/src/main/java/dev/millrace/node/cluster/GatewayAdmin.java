@@ -21,23 +21,24 @@ import java.util.function.Function;
 /// Routes administrative calls on a cluster's gateway. Disk and sandbox calls apply to this node, a
 /// full scrub goes to every storage node, and cluster-wide calls go to the leader.
 final class GatewayAdmin implements Admin {
-  private static final ScrubSummary NOTHING = new ScrubSummary(0, 0, List.of(), 0, 0, 0);
+  private static final ScrubSummary EMPTY_SCRUB = new ScrubSummary(0, 0, List.of(), 0, 0, 0);
 
-  private final Admin own;
+  private final Admin localAdmin;
   private final Admin leader;
   private final ClusterView view;
-  private final Function<Member, Admin> members;
+  private final Function<Member, Admin> adminOfMember;
 
-  GatewayAdmin(Admin own, Admin leader, ClusterView view, Function<Member, Admin> members) {
-    this.own = own;
+  GatewayAdmin(
+      Admin localAdmin, Admin leader, ClusterView view, Function<Member, Admin> adminOfMember) {
+    this.localAdmin = localAdmin;
     this.leader = leader;
     this.view = view;
-    this.members = members;
+    this.adminOfMember = adminOfMember;
   }
 
   @Override
   public List<NodeInfo> nodes() {
-    return own.nodes();
+    return localAdmin.nodes();
   }
 
   @Override
@@ -47,12 +48,12 @@ final class GatewayAdmin implements Admin {
 
   @Override
   public DiskInfo addDisk(String path) {
-    return own.addDisk(path);
+    return localAdmin.addDisk(path);
   }
 
   @Override
   public void removeDisk(String path) {
-    own.removeDisk(path);
+    localAdmin.removeDisk(path);
   }
 
   @Override
@@ -67,7 +68,7 @@ final class GatewayAdmin implements Admin {
 
   @Override
   public ScrubSummary scrub() {
-    return own.scrub();
+    return localAdmin.scrub();
   }
 
   @Override
@@ -83,19 +84,19 @@ final class GatewayAdmin implements Admin {
 
   private NodeScrub scrubAt(Member member) {
     try {
-      return new NodeScrub(member.id(), members.apply(member).scrub(), Optional.empty());
+      return new NodeScrub(member.id(), adminOfMember.apply(member).scrub(), Optional.empty());
     } catch (MillraceException e) {
-      return new NodeScrub(member.id(), NOTHING, Optional.of(String.valueOf(e.getMessage())));
+      return new NodeScrub(member.id(), EMPTY_SCRUB, Optional.of(String.valueOf(e.getMessage())));
     }
   }
 
   @Override
   public Checkup doctor() {
-    return own.doctor();
+    return localAdmin.doctor();
   }
 
   @Override
   public void acceptSandboxLevel(SandboxLevel level) {
-    own.acceptSandboxLevel(level);
+    localAdmin.acceptSandboxLevel(level);
   }
 }

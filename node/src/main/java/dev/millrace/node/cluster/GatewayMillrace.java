@@ -24,12 +24,12 @@ import javax.net.ssl.SSLContext;
 public final class GatewayMillrace implements Millrace {
   /// How long to search for the leader, which is long enough for several elections. Including a
   /// final attempt at an unresponsive master, the search takes 15 s.
-  private static final Duration SEARCH = Duration.ofSeconds(9);
+  private static final Duration LEADER_SEARCH_TIME = Duration.ofSeconds(9);
 
   /// The longest time needed to find out that a master is unresponsive. If the first attempt at the
   /// known leader fails within this time, its duration is deducted from `SEARCH`. An attempt that
   /// took longer was waiting for something else, so the search gets its full time.
-  private static final Duration SILENT_ATTEMPT = Duration.ofSeconds(7);
+  private static final Duration UNRESPONSIVE_DETECTION_TIME = Duration.ofSeconds(7);
 
   private final Files files;
   private final Supplier<Plans> plans;
@@ -39,13 +39,13 @@ public final class GatewayMillrace implements Millrace {
   private final Jobs jobs;
   private final Admin admin;
 
-  /// @param own administers only this node
+  /// @param localAdmin administers only this node
   /// @param contexts returns the TLS context for connecting to a member's data port
   public GatewayMillrace(
       Files files,
       Supplier<Plans> plans,
       Jobs jobs,
-      Admin own,
+      Admin localAdmin,
       ClusterView view,
       Function<NodeId, SSLContext> contexts) {
     this.files = files;
@@ -54,7 +54,7 @@ public final class GatewayMillrace implements Millrace {
     this.search = new LeaderSearch(view);
     this.members = new MemberApis(contexts);
     this.jobs = jobs;
-    this.admin = new GatewayAdmin(own, members.leader(this::atLeader), view, members::admin);
+    this.admin = new GatewayAdmin(localAdmin, members.leader(this::atLeader), view, members::admin);
   }
 
   /// Runs a call on the leader. Some calls, such as a key rotation, wait there for a long time. If
@@ -71,7 +71,10 @@ public final class GatewayMillrace implements Millrace {
       // The search tries this master again, and reports what is wrong.
     }
     Duration spent = Duration.ofNanos(clock.nanoTime() - startNanos);
-    Duration left = spent.compareTo(SILENT_ATTEMPT) > 0 ? SEARCH : SEARCH.minus(spent);
+    Duration left =
+        spent.compareTo(UNRESPONSIVE_DETECTION_TIME) > 0
+            ? LEADER_SEARCH_TIME
+            : LEADER_SEARCH_TIME.minus(spent);
     return search.call(left, (master, _) -> call.apply(member(master)));
   }
 

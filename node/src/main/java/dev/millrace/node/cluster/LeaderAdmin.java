@@ -48,7 +48,7 @@ public final class LeaderAdmin implements ClusterAdmin {
 
   private final LeadershipTerm term;
   private final MemberRegistry memberRegistry;
-  private final Credentials tokens;
+  private final Credentials credentials;
   private final RedundancyControl redundancy;
   private final Voters voters;
   private final MonitorController monitors;
@@ -63,14 +63,14 @@ public final class LeaderAdmin implements ClusterAdmin {
   public LeaderAdmin(
       LeadershipTerm term,
       MemberRegistry memberRegistry,
-      Credentials tokens,
+      Credentials credentials,
       RedundancyControl redundancy,
       Voters voters,
       Controllers controllers,
       Supplier<List<Problem>> moreProblems) {
     this.term = term;
     this.memberRegistry = memberRegistry;
-    this.tokens = tokens;
+    this.credentials = credentials;
     this.redundancy = redundancy;
     this.voters = voters;
     this.monitors = controllers.monitors();
@@ -108,18 +108,18 @@ public final class LeaderAdmin implements ClusterAdmin {
           "token: not within the limits: give it a role, 1 to %s uses, and a lifetime of up to %s days"
               .formatted(MAX_TOKEN_USES, LONGEST_TOKEN_LIFETIME.toDays()));
     }
-    return tokens.create(roles, uses, lifetime);
+    return credentials.create(roles, uses, lifetime);
   }
 
   @Override
   public List<TokenInfo> tokens() {
     term.confirm();
-    return tokens.list();
+    return credentials.list();
   }
 
   @Override
   public void revokeToken(String id) {
-    tokens.revoke(id);
+    credentials.revoke(id);
   }
 
   @Override
@@ -132,22 +132,22 @@ public final class LeaderAdmin implements ClusterAdmin {
             "give the worker's key another name");
       }
     }
-    return tokens.issueClientKey(name, rights);
+    return credentials.issueClientKey(name, rights);
   }
 
   @Override
   public List<ClientKey> clientKeys() {
-    return tokens.clientKeys();
+    return credentials.clientKeys();
   }
 
   @Override
   public void revokeClientKey(String id) {
-    tokens.revokeClientKey(id);
+    credentials.revokeClientKey(id);
   }
 
   @Override
   public void addMasters(List<NodeId> nodes) {
-    change(() -> {
+    changeExclusively(() -> {
       List<Member> added =
           nodes.stream()
               .distinct()
@@ -169,7 +169,7 @@ public final class LeaderAdmin implements ClusterAdmin {
 
   @Override
   public void removeMaster(NodeId node) {
-    change(() -> {
+    changeExclusively(() -> {
       Set<Role> roles = new HashSet<>(member(node).roles());
       if (!roles.remove(Role.MASTER)) {
         throw refusal(node, "it is not a master", "choose one from 'millrace masters'");
@@ -181,15 +181,15 @@ public final class LeaderAdmin implements ClusterAdmin {
 
   @Override
   public void drain(NodeId node) {
-    change(() -> redundancy.drain(member(node).id()));
+    changeExclusively(() -> redundancy.drain(member(node).id()));
   }
 
   @Override
   public void remove(NodeId node, Removal removal) {
-    change(() -> {
+    changeExclusively(() -> {
       Member member = member(node);
-      boolean gone = removal != Removal.DRAINED && member.liveness() == Liveness.LOST;
-      if (member.has(Role.MASTER) && !gone) {
+      boolean confirmedLost = removal != Removal.DRAINED && member.liveness() == Liveness.LOST;
+      if (member.has(Role.MASTER) && !confirmedLost) {
         throw refusal(
             node, "it is a master", "run 'millrace masters remove " + node.brief() + "' first");
       }
@@ -209,7 +209,7 @@ public final class LeaderAdmin implements ClusterAdmin {
 
   @Override
   public Bucket setPolicy(BucketName bucket, StoragePolicy policy, boolean fullWrites) {
-    redundancy.admit(policy);
+    redundancy.requireSupported(policy);
     Bucket changed =
         term.catalog().execute(new CatalogCommand.SetBucketPolicy(bucket, policy, fullWrites));
     CachedBuckets.awaitExpiry();
@@ -230,7 +230,7 @@ public final class LeaderAdmin implements ClusterAdmin {
 
   @Override
   public int finishUpgrade() {
-    change(() -> {
+    changeExclusively(() -> {
       List<NodeStatus> nodes = memberRegistry.nodes();
       int newest = nodes.stream().mapToInt(NodeStatus::format).max().orElseThrow();
       if (newest <= voters.format()) {
@@ -261,7 +261,7 @@ public final class LeaderAdmin implements ClusterAdmin {
 
   /// Runs a membership change, or fails if another is in progress. Two removals that are each safe
   /// may not be safe together.
-  private void change(Runnable change) {
+  private void changeExclusively(Runnable change) {
     term.confirm();
     if (!changing.compareAndSet(false, true)) {
       throw new MillraceException(

@@ -59,47 +59,47 @@ public record Listeners(String bind, String apiBind, Addresses addresses) {
   /// @param master the host of any master, or empty for the first node of a cluster
   /// @param pid the ID of this process
   /// @throws MillraceException CONFIGURATION
-  public static Listeners choose(Path file, Listen wanted, Optional<String> master, long pid) {
+  public static Listeners choose(Path file, Listen configured, Optional<String> master, long pid) {
     String line = read(file);
-    String[] last = line.split(" ", -1);
-    String listen = wanted.bind().orElse(last[0]);
-    String advertise = wanted.advertise().orElse(last[1]);
+    String[] previous = line.split(" ", -1);
+    String listen = configured.bind().orElse(previous[0]);
+    String advertise = configured.advertise().orElse(previous[1]);
     String bind =
         listen.equals(AUTO) ? master.map(Listeners::localAddressFor).orElse("127.0.0.1") : listen;
     String host = advertise.equals(AUTO) ? bind : advertise;
     if (!Endpoint.isStandardHost(host)) {
-      throw wrong(
+      throw configurationError(
           host,
           "not an IP address, nor a host name of only letters, digits, '-' and '.': specify this machine's IP address, without a port, with --listen or cluster.advertise");
     }
     if (resolve(host).isAnyLocalAddress()) {
-      throw wrong(
+      throw configurationError(
           host,
           "other machines can't connect to this address: specify this machine's network address with --listen, or set cluster.advertise");
     }
     if (Hosts.literal(host).isEmpty()
         && resolve(host).isLoopbackAddress()
         && master.filter(other -> !resolve(other).isLoopbackAddress()).isPresent()) {
-      throw wrong(
+      throw configurationError(
           host,
           "it resolves to "
               + resolve(host).getHostAddress()
               + " on this machine (see /etc/hosts), which other machines can't reach: specify this machine's network address with --listen, or use --listen auto");
     }
     if (!isFree(bind, 0)) {
-      throw wrong(
+      throw configurationError(
           bind,
           "not an address of this machine: specify one with --listen ('ip address' lists them)");
     }
-    String apiBind = wanted.apiBind().orElse(bind);
+    String apiBind = configured.apiBind().orElse(bind);
     Ports ports = new Ports(new HashSet<>(), Files.exists(file), pid);
     Addresses addresses =
         new Addresses(
             host,
-            ports.take(bind, "cluster.control-port", wanted.controlPort(), last[2]),
-            ports.take(bind, "cluster.data-port", wanted.dataPort(), last[3]),
-            ports.take(bind, "cluster.raft-port", wanted.raftPort(), last[4]),
-            ports.take(apiBind, "api.port", wanted.apiPort(), last[5]));
+            ports.reserve(bind, "cluster.control-port", configured.controlPort(), previous[2]),
+            ports.reserve(bind, "cluster.data-port", configured.dataPort(), previous[3]),
+            ports.reserve(bind, "cluster.raft-port", configured.raftPort(), previous[4]),
+            ports.reserve(apiBind, "api.port", configured.apiPort(), previous[5]));
     String chosen =
         "%s %s %d %d %d %d"
             .formatted(
@@ -144,17 +144,20 @@ public record Listeners(String bind, String apiBind, Addresses addresses) {
     /// Reserves the configured port, or the previous one if none is configured. If the port is 0,
     /// any free port will do: the port saved at the previous start is tried first, and then the
     /// ports from `candidate`.
-    int take(String bind, String key, OptionalInt wanted, String lastText) {
-      int last = Integer.parseInt(lastText);
-      boolean any = wanted.orElse(last) == 0;
-      for (int i = 0; i < (any ? TRIES : 1); i++) {
-        int port = !any ? wanted.orElse(last) : i == 0 && remembered ? last : candidate(i);
+    int reserve(String bind, String key, OptionalInt configured, String previousText) {
+      int previous = Integer.parseInt(previousText);
+      boolean anyFreePort = configured.orElse(previous) == 0;
+      for (int i = 0; i < (anyFreePort ? TRIES : 1); i++) {
+        int port =
+            !anyFreePort
+                ? configured.orElse(previous)
+                : i == 0 && remembered ? previous : candidate(i);
         if (isFree(bind, port) && taken.add(port)) {
           return port;
         }
       }
-      throw wrong(
-          bind + ":" + wanted.orElse(last),
+      throw configurationError(
+          bind + ":" + configured.orElse(previous),
           "it is in use: stop the program that uses it, or choose a free port with --set %s=0"
               .formatted(key));
     }
@@ -174,7 +177,7 @@ public record Listeners(String bind, String apiBind, Addresses addresses) {
       socket.connect(new InetSocketAddress(resolve(host), 1));
       return socket.getLocalAddress().getHostAddress();
     } catch (IOException e) {
-      throw wrong(host, "this machine has no route to that master: check its network");
+      throw configurationError(host, "this machine has no route to that master: check its network");
     }
   }
 
@@ -182,7 +185,8 @@ public record Listeners(String bind, String apiBind, Addresses addresses) {
     try {
       return InetAddress.getByName(host);
     } catch (UnknownHostException e) {
-      throw wrong(host, "no such host: use an address without a port, such as 10.0.0.1");
+      throw configurationError(
+          host, "no such host: use an address without a port, such as 10.0.0.1");
     }
   }
 
@@ -205,7 +209,7 @@ public record Listeners(String bind, String apiBind, Addresses addresses) {
     }
   }
 
-  private static MillraceException wrong(String address, String why) {
+  private static MillraceException configurationError(String address, String why) {
     return new MillraceException(
         ErrorCode.CONFIGURATION, "address '" + Text.printable(address) + "': " + why);
   }

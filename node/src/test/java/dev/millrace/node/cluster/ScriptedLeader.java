@@ -149,7 +149,7 @@ final class ScriptedLeader implements MemberRegistry, Voters, RedundancyControl 
   }
 
   @Override
-  public void admit(StoragePolicy policy) {
+  public void requireSupported(StoragePolicy policy) {
     if (policy instanceof StoragePolicy.Erasure) {
       throw new MillraceException(
           ErrorCode.PRECONDITION_FAILED, "policy: too few machines: join more");

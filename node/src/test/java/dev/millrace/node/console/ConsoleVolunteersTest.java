@@ -36,7 +36,7 @@ final class ConsoleVolunteersTest {
               true,
               Optional.of("<b>in use"),
               Clock.system().currentMillis());
-      records.arrive(
+      records.recordConnection(
           records.authenticate(command.replaceFirst(".* ", "")).id(),
           new VolunteerRecords.Presence("s", VolunteerOperations.State.PAUSED, connection));
       assertThat(admin.get("/machines").one(card).text())

@@ -150,7 +150,8 @@ final class PopularFilesTest {
       PartCache cache =
           new PartCache(temp.resolve("cache").resolve(node.id().toString()), () -> capacity, clock);
       caches.put(node.id(), cache);
-      closer.add(node.procedures().serve(PartCalls.CACHE, (_, parts) -> cache.want(parts)));
+      closer.add(
+          node.procedures().serve(PartCalls.CACHE, (_, parts) -> cache.setWantedParts(parts)));
       var chunks = new CachingChunks(store.chunks(), cache);
       node.port()
           .serveChunks(

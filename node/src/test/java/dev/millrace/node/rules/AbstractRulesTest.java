@@ -193,7 +193,10 @@ public abstract class AbstractRulesTest {
   }
 
   static Collection<String> alerts() {
-    return FeatureAlerts.and(lab.node().catalog(), told -> told).apply(Map.of()).entrySet().stream()
+    return FeatureAlerts.addedTo(lab.node().catalog(), told -> told)
+        .apply(Map.of())
+        .entrySet()
+        .stream()
         .filter(it -> it.getKey().startsWith("rule/"))
         .map(Map.Entry::getValue)
         .toList();

@@ -43,10 +43,10 @@ final class RuleFeedTest extends AbstractFeedTest {
             lab.node().catalog(),
             new Webhook(URI.create(receiver.url()), WebhookFormat.SLACK, _ -> Optional.empty()),
             alerts());
-    IntStream.range(0, AlertNotifier.STEPS).forEach(_ -> alertNotifier.step());
+    IntStream.range(0, AlertNotifier.STEPS_BEFORE_NOTICE).forEach(_ -> alertNotifier.step());
     delete(name + "/in/a");
     settle();
-    IntStream.range(0, AlertNotifier.STEPS).forEach(_ -> alertNotifier.step());
+    IntStream.range(0, AlertNotifier.STEPS_BEFORE_NOTICE).forEach(_ -> alertNotifier.step());
 
     assertThat(receiver.values("state")).containsExactly("firing", "resolved");
     assertThat(receiver.values("text")).allMatch(text -> text.contains(name + "/in/a"));

@@ -143,7 +143,7 @@ final class S3HandlersTest {
 
   @Test
   void aHandlerThatExceedsItsPermitIsRefused() {
-    Consumer<S3Call> ask = call -> call.begin(S3Action.DELETE_OBJECT);
+    Consumer<S3Call> ask = call -> call.permitMainAction(S3Action.DELETE_OBJECT);
     var own = ObjectRef.current(new BucketName("anna"), SECRET.key());
 
     assertThat(outcome("/anna/secret", ask.andThen(call -> delete(call, own)))).isEqualTo("200");
@@ -156,8 +156,8 @@ final class S3HandlersTest {
   void aHandlerChangesOnlyTheRulesThatItsActionNames() {
     var block = Optional.of(new BucketAccess.PublicAccessBlock(true, true, true, true));
     Consumer<S3Call> change = call -> call.access().change("block", it -> it.withBlock(block));
-    Consumer<S3Call> cors = call -> call.begin(S3Action.PUT_BUCKET_CORS);
-    Consumer<S3Call> right = call -> call.begin(S3Action.PUT_BUCKET_PUBLIC_ACCESS_BLOCK);
+    Consumer<S3Call> cors = call -> call.permitMainAction(S3Action.PUT_BUCKET_CORS);
+    Consumer<S3Call> right = call -> call.permitMainAction(S3Action.PUT_BUCKET_PUBLIC_ACCESS_BLOCK);
 
     assertThat(outcome("/anna", cors.andThen(change))).isEqualTo(DENIED);
     assertThat(guard.access(new BucketName("anna")).block()).isEmpty();

@@ -30,8 +30,8 @@ import java.util.stream.Stream;
 public record DefaultBuckets(Millrace store, S3Access s3, boolean asAtMinio, Consumer<String> say) {
   public void make(DefaultBucket bucket) {
     BucketName name = bucket.name();
-    boolean made = create(name);
-    if (made && (bucket.download() || bucket.upload())) {
+    boolean created = create(name);
+    if (created && (bucket.download() || bucket.upload())) {
       Optional<BucketAccess.Policy> policy = Optional.of(s3.policy(name, policy(bucket)));
       s3.change(Caller.HOME, name, "set-bucket-policy", it -> it.withPolicy(policy));
     } else if ((bucket.download() || bucket.upload()) && s3.access(name).policy().isEmpty()) {
@@ -39,7 +39,7 @@ public record DefaultBuckets(Millrace store, S3Access s3, boolean asAtMinio, Con
           "The bucket '%s' already exists, so no policy was applied: set one with 'mc anonymous set'"
               .formatted(name));
     }
-    if (made && asAtMinio) {
+    if (created && asAtMinio) {
       var _ = store.call(PolicyOperations.SET_DIALECT, new BucketDialect(name, Dialect.MINIO));
     }
   }

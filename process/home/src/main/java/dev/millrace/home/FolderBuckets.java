@@ -29,7 +29,7 @@ public final class FolderBuckets {
   }
 
   /// Creates buckets for the folders that have appeared since the last call.
-  public synchronized void makeNew() {
+  public synchronized void createForNewFolders() {
     File[] folders =
         data.toFile()
             .listFiles(it ->

@@ -48,11 +48,11 @@ import java.util.function.BooleanSupplier;
 /// ```
 public final class Home implements AutoCloseable {
   /// The format of a home that is not a part of a cluster.
-  private static final int ALONE = 1;
+  private static final int STANDALONE_FORMAT = 1;
 
   /// The format of a home in a cluster. Earlier releases reject it, just as this release rejects
   /// later formats.
-  private static final int IN_CLUSTER = 2;
+  private static final int CLUSTER_FORMAT = 2;
 
   /// From this number on, a home's format number equals the data format version of its catalog, and
   /// a third line in the `home` file marks a cluster member. A release can therefore reject a newer
@@ -83,16 +83,16 @@ public final class Home implements AutoCloseable {
   /// @throws MillraceException HOME_VERSION, ACCESS_DENIED, READ_ONLY, IO_ERROR
   public static Optional<Home> open(Path folder, IdSource ids) {
     HomeFiles.makePrivateFolder(folder);
-    return HomeLock.acquire(lockFile(folder)).map(lock -> locked(folder, lock, ids));
+    return HomeLock.acquire(lockFile(folder)).map(lock -> openLocked(folder, lock, ids));
   }
 
   /// Waits until no other process has the home open, and opens it.
   ///
-  /// @param goOn polled to decide whether to keep waiting
-  /// @return empty if `goOn` returned false
+  /// @param keepWaiting polled to decide whether to keep waiting
+  /// @return empty if `keepWaiting` returned false
   /// @throws MillraceException INTERRUPTED and the failures of [#open]
-  public static Optional<Home> await(Path folder, IdSource ids, BooleanSupplier goOn) {
-    return HomeLock.await(lockFile(folder), goOn).map(lock -> locked(folder, lock, ids));
+  public static Optional<Home> await(Path folder, IdSource ids, BooleanSupplier keepWaiting) {
+    return HomeLock.await(lockFile(folder), keepWaiting).map(lock -> openLocked(folder, lock, ids));
   }
 
   /// Returns the process that has the home open, if the operating system reveals it.
@@ -110,7 +110,7 @@ public final class Home implements AutoCloseable {
     return folder.resolve("lock");
   }
 
-  private static Home locked(Path folder, HomeLock lock, IdSource ids) {
+  private static Home openLocked(Path folder, HomeLock lock, IdSource ids) {
     try {
       HomePermissions.checkHome(folder);
       Home home = read(folder, lock, ids);
@@ -127,7 +127,7 @@ public final class Home implements AutoCloseable {
     try {
       String text = Files.readString(file);
       int format = format(file, text);
-      boolean inCluster = format == IN_CLUSTER || text.endsWith("\n" + CLUSTER_LINE);
+      boolean inCluster = format == CLUSTER_FORMAT || text.endsWith("\n" + CLUSTER_LINE);
       return new Home(folder, node(file, text), format, inCluster, lock);
     } catch (NoSuchFileException e) {
       if (Files.exists(folder.resolve("catalog"))) {
@@ -136,8 +136,8 @@ public final class Home implements AutoCloseable {
             "home " + folder + ": it has a catalog but no file 'home': restore that file",
             e);
       }
-      Home home = new Home(folder, new NodeId(ids.timeOrdered()), ALONE, false, lock);
-      home.write(ALONE, false);
+      Home home = new Home(folder, new NodeId(ids.timeOrdered()), STANDALONE_FORMAT, false, lock);
+      home.write(STANDALONE_FORMAT, false);
       return home;
     } catch (IOException e) {
       throw HomeFiles.failure("read", file, e);
@@ -145,7 +145,7 @@ public final class Home implements AutoCloseable {
   }
 
   private synchronized void write(int nextFormat, boolean ofCluster) {
-    String last = ofCluster && nextFormat != IN_CLUSTER ? CLUSTER_LINE : "";
+    String last = ofCluster && nextFormat != CLUSTER_FORMAT ? CLUSTER_LINE : "";
     HomeFiles.writeAtomically(
         folder.resolve("home"), "millrace home " + nextFormat + "\nnode " + node + "\n" + last);
     format = nextFormat;
@@ -162,7 +162,7 @@ public final class Home implements AutoCloseable {
     }
     int number = format[2].matches("[1-9]\\d{0,8}") ? Integer.parseInt(format[2]) : 0;
     boolean knownFeature = number >= FIRST_FEATURE_FORMAT && number <= FeatureFormat.newest();
-    if (number != ALONE && number != IN_CLUSTER && !knownFeature) {
+    if (number != STANDALONE_FORMAT && number != CLUSTER_FORMAT && !knownFeature) {
       throw new MillraceException(
           ErrorCode.HOME_VERSION,
           "home %s: it uses format %s, which is newer than this Millrace supports: nothing was changed; use the version of Millrace that wrote it, or a later one"
@@ -203,7 +203,7 @@ public final class Home implements AutoCloseable {
 
   /// Marks the home as a cluster member, durably and permanently.
   public synchronized void enterCluster() {
-    write(Math.max(format, IN_CLUSTER), true);
+    write(Math.max(format, CLUSTER_FORMAT), true);
   }
 
   int format() {

@@ -18,7 +18,7 @@ public final class HomeFolderCheck {
   /// Matches the names of a [Home]'s own entries, including the suffixes of temporary and replaced
   /// entries. The client's `outputs` and `watch` are left out: users' own folders often have those
   /// names, and must not be mistaken for a home.
-  private static final Pattern OWN =
+  private static final Pattern HOME_ENTRY_NAME =
       Pattern.compile(
           "(millrace\\.toml|home|lock|node|socket|token|keys|cluster|gateways|machines|authority\\.pem"
               + "|tls|login|known-servers|catalog|disks?|plugins|plugin-jobs|programs|sandbox|sandbox-level|local"
@@ -39,7 +39,7 @@ public final class HomeFolderCheck {
   private HomeFolderCheck() {}
 
   static boolean isOwn(String name) {
-    return OWN.matcher(name).matches();
+    return HOME_ENTRY_NAME.matcher(name).matches();
   }
 
   /// Creates the folder if it is missing, and checks that it can become a home. Does nothing if it

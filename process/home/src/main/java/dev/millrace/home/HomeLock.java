@@ -32,12 +32,12 @@ final class HomeLock implements AutoCloseable {
 
   /// Waits for the lock.
   ///
-  /// @param goOn polled to decide whether to keep waiting
-  /// @return empty if `goOn` returned false
+  /// @param keepWaiting polled to decide whether to keep waiting
+  /// @return empty if `keepWaiting` returned false
   /// @throws MillraceException ACCESS_DENIED, READ_ONLY, IO_ERROR, INTERRUPTED
-  static Optional<HomeLock> await(Path file, BooleanSupplier goOn) {
+  static Optional<HomeLock> await(Path file, BooleanSupplier keepWaiting) {
     try {
-      return ProcessLock.await(file, goOn).map(lock -> new HomeLock(file, lock));
+      return ProcessLock.await(file, keepWaiting).map(lock -> new HomeLock(file, lock));
     } catch (IOException e) {
       throw HomeFiles.failure("lock", file, e);
     } catch (InterruptedException e) {

@@ -44,13 +44,13 @@ public final class HomePermissions {
     check(folder, HomeFolderCheck::isOwn);
   }
 
-  /// @param own which entries at the top of the folder are checked
-  private static void check(Path folder, Predicate<String> own) {
+  /// @param isChecked which entries at the top of the folder are checked
+  private static void check(Path folder, Predicate<String> isChecked) {
     if (ProcessUser.isRoot() || ProcessUser.id().isEmpty()) {
       return;
     }
     try {
-      Files.walkFileTree(folder, new Visitor(folder, own));
+      Files.walkFileTree(folder, new Visitor(folder, isChecked));
     } catch (IOException e) {
       throw HomeFiles.failure("read", folder, e);
     }
@@ -58,22 +58,23 @@ public final class HomePermissions {
 
   private static final class Visitor extends SimpleFileVisitor<Path> {
     private final Path folder;
-    private final Predicate<String> own;
+    private final Predicate<String> isChecked;
 
-    Visitor(Path folder, Predicate<String> own) {
+    Visitor(Path folder, Predicate<String> isChecked) {
       this.folder = folder;
-      this.own = own;
+      this.isChecked = isChecked;
     }
 
-    private boolean isForeign(Path visited) {
-      return folder.equals(visited.getParent()) && !own.test(folder.relativize(visited).toString());
+    private boolean isExcluded(Path visited) {
+      return folder.equals(visited.getParent())
+          && !isChecked.test(folder.relativize(visited).toString());
     }
 
     @Override
     public FileVisitResult preVisitDirectory(Path visited, BasicFileAttributes attributes)
         throws IOException {
       String name = folder.relativize(visited).toString();
-      if (LEFT_OUT.contains(name) || name.startsWith(REPLACED) || isForeign(visited)) {
+      if (LEFT_OUT.contains(name) || name.startsWith(REPLACED) || isExcluded(visited)) {
         return FileVisitResult.SKIP_SUBTREE;
       }
       require(visited, AccessMode.READ, AccessMode.WRITE, AccessMode.EXECUTE);
@@ -83,7 +84,7 @@ public final class HomePermissions {
     @Override
     public FileVisitResult visitFile(Path visited, BasicFileAttributes attributes)
         throws IOException {
-      if (!attributes.isRegularFile() || isForeign(visited)) {
+      if (!attributes.isRegularFile() || isExcluded(visited)) {
         return FileVisitResult.CONTINUE;
       }
       if (ONLY_READ.contains(folder.relativize(visited).toString())) {
@@ -96,7 +97,7 @@ public final class HomePermissions {
 
     @Override
     public FileVisitResult visitFileFailed(Path visited, IOException failure) throws IOException {
-      if (failure instanceof AccessDeniedException && !isForeign(visited)) {
+      if (failure instanceof AccessDeniedException && !isExcluded(visited)) {
         throw denied(folder, visited, failure);
       }
       // The file was deleted after it was listed, or opening it will give a better message.

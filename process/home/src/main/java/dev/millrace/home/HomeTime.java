@@ -41,7 +41,7 @@ public final class HomeTime implements Clock {
 
   /// The file is rewritten each time this much time has passed. Time that wasn't saved only makes
   /// data expire later.
-  private static final long SAVED_MILLIS = TimeUnit.MINUTES.toMillis(10);
+  private static final long SAVE_INTERVAL_MILLIS = TimeUnit.MINUTES.toMillis(10);
 
   private static final Pattern FORM =
       Pattern.compile(
@@ -133,7 +133,7 @@ public final class HomeTime implements Clock {
     return saved.dailyMillis() != now.dailyMillis()
         || Math.abs(saved.time().jumpMillis() - now.time().jumpMillis())
             > JumpProtectedTime.JITTER_MILLIS
-        || now.uptime().since(saved.uptime()).orElse(SAVED_MILLIS) >= SAVED_MILLIS;
+        || now.uptime().since(saved.uptime()).orElse(SAVE_INTERVAL_MILLIS) >= SAVE_INTERVAL_MILLIS;
   }
 
   private String text(State now) {
@@ -157,9 +157,9 @@ public final class HomeTime implements Clock {
   private static @Nullable State read(Path file) {
     try {
       Matcher form = FORM.matcher(Files.readString(file));
-      return form.matches() ? parse(form) : ofOwnTime(file);
+      return form.matches() ? parse(form) : fromModificationTime(file);
     } catch (IOException _) {
-      return ofOwnTime(file);
+      return fromModificationTime(file);
     }
   }
 
@@ -177,7 +177,7 @@ public final class HomeTime implements Clock {
             new Uptime(form.group(7), number.applyAsLong(8)));
   }
 
-  private static @Nullable State ofOwnTime(Path file) {
+  private static @Nullable State fromModificationTime(Path file) {
     long modified = file.toFile().lastModified();
     return modified == 0
         ? null

@@ -89,8 +89,8 @@ public final class NetworkSwitch {
 
   /// Turns network access on. If this fails, the previous state is kept.
   ///
-  /// @param wanted the address for links, or empty to use the machine's first address
-  public synchronized void enable(Optional<String> wanted) {
+  /// @param requestedAddress the address for links, or empty to use the machine's first address
+  public synchronized void enable(Optional<String> requestedAddress) {
     requireSwitchable();
     List<String> current = addresses.get();
     if (current.isEmpty()) {
@@ -98,7 +98,7 @@ public final class NetworkSwitch {
           ErrorCode.PRECONDITION_FAILED,
           "network access: this computer has no network address: connect it to a network and try again");
     }
-    String address = wanted.orElse(current.getFirst());
+    String address = requestedAddress.orElse(current.getFirst());
     if (!current.contains(address)) {
       throw MillraceException.invalid(
           "address '%s': it doesn't belong to this computer: use %s"

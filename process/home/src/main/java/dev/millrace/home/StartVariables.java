@@ -72,7 +72,7 @@ public record StartVariables(
   public static StartVariables read(Map<String, String> environment) {
     Map<String, String> unread = new TreeMap<>(environment);
     unread.values().removeIf(String::isEmpty);
-    Optional<Path> folder = take(unread, "MILLRACE_MINIO_FOLDER").map(Path::of);
+    Optional<Path> folder = consume(unread, "MILLRACE_MINIO_FOLDER").map(Path::of);
     return new StartVariables(
         folder,
         root(unread, folder.isPresent()),
@@ -82,19 +82,19 @@ public record StartVariables(
         unread.keySet().stream().filter(name -> name.startsWith("MINIO_")).toList());
   }
 
-  private static Optional<String> take(Map<String, String> unread, String name) {
+  private static Optional<String> consume(Map<String, String> unread, String name) {
     return Optional.ofNullable(unread.remove(name));
   }
 
-  private static Optional<RootKey> root(Map<String, String> unread, boolean ofMinio) {
+  private static Optional<RootKey> root(Map<String, String> unread, boolean replacesMinio) {
     Optional<RootKey> key = pair(unread, PREFIXES, "ROOT_USER", "ROOT_PASSWORD", Origin.ROOT_USER);
     boolean hasOldPair =
         Stream.of("MINIO_ACCESS_KEY", "MINIO_SECRET_KEY")
             .allMatch(it -> unread.containsKey(it) || unread.containsKey(it + "_FILE"));
-    if (key.isEmpty() && (ofMinio || hasOldPair)) {
+    if (key.isEmpty() && (replacesMinio || hasOldPair)) {
       key = pair(unread, List.of("MINIO_"), "ACCESS_KEY", "SECRET_KEY", Origin.ACCESS_KEY);
     }
-    return key.isEmpty() && ofMinio
+    return key.isEmpty() && replacesMinio
         ? Optional.of(
             new RootKey(DEFAULT_KEY, DEFAULT_KEY, "MinIO's default", Origin.MINIO_DEFAULT))
         : key;
@@ -129,7 +129,7 @@ public record StartVariables(
         .flatMap(prefix -> Stream.of(prefix + name + "_FILE", prefix + name))
         .filter(unread::containsKey)
         .findFirst()
-        .flatMap(variable -> take(unread, variable).map(text -> new Found(variable, text)))
+        .flatMap(variable -> consume(unread, variable).map(text -> new Found(variable, text)))
         .map(it -> it.variable.endsWith("_FILE") ? new Found(it.variable, contents(it)) : it);
   }
 
@@ -194,12 +194,12 @@ public record StartVariables(
         targets.add(
             new SetEventTarget(
                 end.isEmpty() ? "_" : end.substring(1),
-                take(unread, WEBHOOK + "ENDPOINT" + end)
+                consume(unread, WEBHOOK + "ENDPOINT" + end)
                     .orElseThrow(() ->
                         invalid(
                             name,
                             "the webhook has no address: also set " + WEBHOOK + "ENDPOINT" + end)),
-                take(unread, WEBHOOK + "AUTH_TOKEN" + end)));
+                consume(unread, WEBHOOK + "AUTH_TOKEN" + end)));
       }
     }
     return targets;
@@ -209,9 +209,9 @@ public record StartVariables(
   /// apply, and only the domains in `MINIO_DOMAIN` are used for virtual-hosted buckets. Otherwise
   /// `MINIO_SERVER_URL` and `MINIO_BROWSER_REDIRECT_URL` are ignored, because they may be meant for
   /// another program.
-  private static Map<String, String> settings(Map<String, String> unread, boolean ofMinio) {
+  private static Map<String, String> settings(Map<String, String> unread, boolean replacesMinio) {
     Map<String, String> settings = new TreeMap<>();
-    if (ofMinio) {
+    if (replacesMinio) {
       settings.putAll(Map.of("s3.dialect", "minio", "s3.domains", "none", "s3.cors-origins", "*"));
       Map.of("MINIO_SERVER_URL", "s3.url", "MINIO_BROWSER_REDIRECT_URL", "api.url")
           .forEach((name, key) ->
@@ -223,13 +223,13 @@ public record StartVariables(
                     unread.remove(name);
                   }));
     }
-    take(unread, "MINIO_API_CORS_ALLOW_ORIGIN")
+    consume(unread, "MINIO_API_CORS_ALLOW_ORIGIN")
         .ifPresent(it -> settings.put("s3.cors-origins", it));
     String domains = unread.getOrDefault("MINIO_DOMAIN", "");
     if (domains.matches("[\\w.-]+( *, *[\\w.-]+)*")) {
       // In MinIO, `minio.DOMAIN` refers to the server itself, not to a bucket.
       String names = domains.replaceAll("[\\w.-]+", "$0,minio.$0");
-      settings.put("s3.domains", ofMinio ? names : S3Config.AUTO + "," + names);
+      settings.put("s3.domains", replacesMinio ? names : S3Config.AUTO + "," + names);
       unread.remove("MINIO_DOMAIN");
     }
     return settings;

@@ -48,16 +48,16 @@ public final class BackgroundNodeStarter {
     // Only a node that is already a member may be left waiting for a quorum in the background. A
     // node that is founding or joining a cluster can reach its masters, so if it prints the waiting
     // message it is merely slow.
-    boolean member = Files.exists(home.resolve("gateways"));
-    output.bound();
+    boolean alreadyMember = Files.exists(home.resolve("gateways"));
+    output.truncateIfTooLarge();
     shownBytes = output.file().toFile().length();
     Process node = output.start(command, Map.of(LogSetup.TO_STANDARD_ERROR, ""));
     try {
       while (true) {
         boolean alive = node.isAlive();
         if (showNewLines()
-                .anyMatch(
-                    line -> line.startsWith(LAST_LINE) || (member && line.startsWith(WAITING_LINE)))
+                .anyMatch(line ->
+                    line.startsWith(LAST_LINE) || (alreadyMember && line.startsWith(WAITING_LINE)))
             && alive) {
           return 0;
         }

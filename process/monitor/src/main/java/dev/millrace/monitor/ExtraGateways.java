@@ -36,13 +36,13 @@ final class ExtraGateways {
   private static final Logger LOG = LoggerFactory.getLogger(ExtraGateways.class);
 
   private final List<WatchedNode> nodes;
-  private final List<Path> given;
-  private final List<Path> places;
+  private final List<Path> configuredHomes;
+  private final List<Path> extraHomes;
   private final Launcher launcher;
   private final MonitorConfig config;
   private final GatewayDemand demand;
   private final Clock clock;
-  private boolean complained;
+  private boolean failureLogged;
 
   /// Takes over the gateways of an earlier monitor.
   ///
@@ -50,8 +50,8 @@ final class ExtraGateways {
   ExtraGateways(
       Path folder, List<WatchedNode> nodes, Launcher launcher, MonitorConfig config, Clock clock) {
     this.nodes = nodes;
-    this.given = homes();
-    this.places =
+    this.configuredHomes = homes();
+    this.extraHomes =
         IntStream.rangeClosed(1, MonitorConfig.MAX_GATEWAYS)
             .mapToObj(number -> folder.resolve("gateway-" + number))
             .toList();
@@ -59,13 +59,13 @@ final class ExtraGateways {
     this.config = config;
     this.demand = new GatewayDemand(config.fewestGateways(), config.mostGateways());
     this.clock = clock;
-    places.stream()
+    extraHomes.stream()
         .filter(home -> Enrollment.isMember(Home.cluster(home)))
         .forEach(home -> watch(home, List.of()));
   }
 
   void step() {
-    if (config.mostGateways() == 0 && homes().equals(given)) {
+    if (config.mostGateways() == 0 && homes().equals(configuredHomes)) {
       return;
     }
     try {
@@ -74,12 +74,12 @@ final class ExtraGateways {
         case Change.Add _ -> add();
         case Change.Retire(Path home) -> retire(home);
       }
-      complained = false;
+      failureLogged = false;
     } catch (MillraceException e) {
-      if (!complained) {
+      if (!failureLogged) {
         LOG.warn("event=gateways-unchanged reason=\"{}\"", e.getMessage());
       }
-      complained = true;
+      failureLogged = true;
     }
   }
 
@@ -90,9 +90,9 @@ final class ExtraGateways {
   private List<GatewayDemand.Gateway> gateways() {
     return homes().stream()
         .filter(home ->
-            places.contains(home)
+            extraHomes.contains(home)
                 || member(home).filter(member -> member.has(Role.GATEWAY)).isPresent())
-        .map(home -> new GatewayDemand.Gateway(home, places.contains(home), sessions(home)))
+        .map(home -> new GatewayDemand.Gateway(home, extraHomes.contains(home), sessions(home)))
         .toList();
   }
 
@@ -114,14 +114,15 @@ final class ExtraGateways {
   }
 
   private void add() {
-    Path home = places.stream().filter(place -> !homes().contains(place)).findFirst().orElseThrow();
+    Path home =
+        extraHomes.stream().filter(place -> !homes().contains(place)).findFirst().orElseThrow();
     List<String> options = new ArrayList<>();
-    try (RemoteMillrace millrace = HomeApi.connect(given)) {
+    try (RemoteMillrace millrace = HomeApi.connect(configuredHomes)) {
       options.add(
           "--join="
               + millrace.admin().cluster().createToken(Set.of(Role.GATEWAY), 1, TOKEN_LIFETIME));
     }
-    given.stream()
+    configuredHomes.stream()
         .flatMap(node -> member(node).stream())
         .findFirst()
         .ifPresent(member ->
@@ -138,7 +139,7 @@ final class ExtraGateways {
   /// fail, in which case it is retried later.
   private void retire(Path home) {
     Optional<NodeId> id = member(home).map(Member::id);
-    try (RemoteMillrace millrace = HomeApi.connect(given)) {
+    try (RemoteMillrace millrace = HomeApi.connect(configuredHomes)) {
       ClusterAdmin cluster = millrace.admin().cluster();
       cluster.status().orElseThrow(NoCluster::refusal).members().stream()
           .map(Member::id)

@@ -10,7 +10,7 @@ import java.util.Map;
 /// should start an additional gateway, and when it should stop one. Not thread-safe.
 final class GatewayDemand {
   /// Another gateway is added when the average number of sessions per gateway exceeds this.
-  static final int SESSIONS = 64;
+  static final int MAX_SESSIONS_PER_GATEWAY = 64;
 
   /// An additional gateway is stopped after this long without a session.
   static final Duration IDLE_TIMEOUT = Duration.ofSeconds(60);
@@ -30,13 +30,13 @@ final class GatewayDemand {
     record Retire(Path home) implements Change {}
   }
 
-  private final int fewest;
-  private final int most;
+  private final int minGateways;
+  private final int maxGateways;
   private final Map<Path, Long> idleSinceNanos = new LinkedHashMap<>();
 
-  GatewayDemand(int fewest, int most) {
-    this.fewest = fewest;
-    this.most = most;
+  GatewayDemand(int minGateways, int maxGateways) {
+    this.minGateways = minGateways;
+    this.maxGateways = maxGateways;
   }
 
   Change step(long nowNanos, List<Gateway> gateways) {
@@ -49,7 +49,8 @@ final class GatewayDemand {
     idle.forEach(home -> idleSinceNanos.putIfAbsent(home, nowNanos));
 
     int sessions = gateways.stream().mapToInt(Gateway::sessions).sum();
-    int wanted = Math.clamp(Math.ceilDiv(sessions, SESSIONS), fewest, most);
+    int wanted =
+        Math.clamp(Math.ceilDiv(sessions, MAX_SESSIONS_PER_GATEWAY), minGateways, maxGateways);
     if (gateways.size() < wanted) {
       return new Change.Add();
     }

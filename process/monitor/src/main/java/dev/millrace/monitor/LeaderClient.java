@@ -21,7 +21,7 @@ final class LeaderClient implements PeerMonitors.Leader, AutoCloseable {
 
   private final List<Path> homes;
   private final Clock clock;
-  private int turn;
+  private int homeIndex;
   private @Nullable MemberProxy node;
 
   LeaderClient(List<Path> homes, Clock clock) {
@@ -33,7 +33,7 @@ final class LeaderClient implements PeerMonitors.Leader, AutoCloseable {
   public <Q, A> A call(Procedure<Q, A> procedure, Q request) {
     try {
       if (node == null) {
-        node = new MemberProxy(Home.cluster(homes.get(turn)), clock);
+        node = new MemberProxy(Home.cluster(homes.get(homeIndex)), clock);
       } else {
         node.refresh();
       }
@@ -42,7 +42,7 @@ final class LeaderClient implements PeerMonitors.Leader, AutoCloseable {
       boolean refusedByLeader = node != null && e.code() == ErrorCode.PRECONDITION_FAILED;
       if (!refusedByLeader) {
         close();
-        turn = (turn + 1) % homes.size();
+        homeIndex = (homeIndex + 1) % homes.size();
       }
       throw e;
     }

@@ -42,14 +42,14 @@ final class LocalCluster {
   /// The interval between messages that say what the command is waiting for. It is measured in time
   /// rather than polls, because a gateway searches for a missing leader for several seconds before
   /// responding.
-  private static final Duration BETWEEN_REMARKS = Duration.ofSeconds(10);
+  private static final Duration WAIT_MESSAGE_INTERVAL = Duration.ofSeconds(10);
 
   private static final Duration TOKEN_LIFETIME = Duration.ofMinutes(10);
 
   private final LocalRequest request;
   private final LocalProcesses processes;
   private final ShutdownSignal shutdown;
-  private final Consumer<String> told;
+  private final Consumer<String> progressMessages;
   private final Clock clock;
   private final Map<Path, ProcessHandle> nodes = new LinkedHashMap<>();
 
@@ -60,12 +60,12 @@ final class LocalCluster {
       LocalRequest request,
       LocalProcesses processes,
       ShutdownSignal shutdown,
-      Consumer<String> told,
+      Consumer<String> progressMessages,
       Clock clock) {
     this.request = request;
     this.processes = processes;
     this.shutdown = shutdown;
-    this.told = told;
+    this.progressMessages = progressMessages;
     this.clock = clock;
     this.members =
         processes.homes().stream().filter(home -> Enrollment.isMember(Home.cluster(home))).toList();
@@ -81,7 +81,7 @@ final class LocalCluster {
   /// Starts the cluster and runs until shutdown is requested. Other commands wait while the
   /// `starting` file contains the ID of a live process. They don't need the monitors, so the file
   /// is removed before those start.
-  void run(Consumer<List<LocalNode>> ready) {
+  void run(Consumer<List<LocalNode>> onReady) {
     Path starting = request.home().resolve(LocalProcesses.NAME).resolve("starting");
     HomeFiles.writeAtomically(starting, ProcessHandle.current().pid() + "\n");
     List<LocalNode> open;
@@ -92,9 +92,10 @@ final class LocalCluster {
     } finally {
       HomeFiles.remove(starting);
     }
-    told.accept("the cluster answers at " + open.getFirst().api() + "; its monitors are starting");
+    progressMessages.accept(
+        "the cluster answers at " + open.getFirst().api() + "; its monitors are starting");
     startMonitors(open);
-    ready.accept(open);
+    onReady.accept(open);
     shutdown.await();
   }
 
@@ -128,7 +129,7 @@ final class LocalCluster {
       try (Writer input = other.getValue().outputWriter(StandardCharsets.UTF_8)) {
         input.write(token + "\n");
       } catch (IOException _) {
-        throw ended(other.getKey());
+        throw exitedError(other.getKey());
       }
     }
   }
@@ -168,8 +169,8 @@ final class LocalCluster {
           // Another machine's monitor may have restarted this monitor already, so look it up by its
           // lock.
           ProcessHandle monitor = processes.monitor(machine).orElse(process);
-          if (!Processes.runs(monitor)) {
-            throw ended(processes.monitorFolder(machine));
+          if (!Processes.isRunning(monitor)) {
+            throw exitedError(processes.monitorFolder(machine));
           }
           return cluster.monitors().stream()
               .filter(heard -> heard.table().pid() == monitor.pid())
@@ -179,22 +180,22 @@ final class LocalCluster {
   }
 
   /// Retries a call until it succeeds or fails with a non-retryable error.
-  private <T> T await(Function<ClusterAdmin, T> question) {
+  private <T> T await(Function<ClusterAdmin, T> call) {
     long silentSinceNanos = clock.nanoTime();
     while (true) {
       dropEnded();
       try (RemoteMillrace millrace = HomeApi.connect(nodes.keySet())) {
-        return question.apply(millrace.admin().cluster());
+        return call.apply(millrace.admin().cluster());
       } catch (MillraceException e) {
         if (e.code().kind() != ErrorCode.Kind.RETRYABLE) {
           throw e;
         }
-        if (clock.nanoTime() - silentSinceNanos >= BETWEEN_REMARKS.toNanos()) {
+        if (clock.nanoTime() - silentSinceNanos >= WAIT_MESSAGE_INTERVAL.toNanos()) {
           silentSinceNanos = clock.nanoTime();
-          told.accept("waiting: " + whyNoMasterRuns().orElse(e.getMessage()));
+          progressMessages.accept("waiting: " + whyNoMasterRuns().orElse(e.getMessage()));
         }
       }
-      if (shutdown.within(POLL)) {
+      if (shutdown.awaitShutdown(POLL)) {
         throw new MillraceException(
             ErrorCode.CANCELLED,
             "interrupted: the cluster was not ready yet: run the command again to continue");
@@ -219,17 +220,17 @@ final class LocalCluster {
   private void dropEnded() {
     Map.copyOf(nodes)
         .forEach((home, process) -> {
-          if (!Processes.runs(process)) {
+          if (!Processes.isRunning(process)) {
             nodes.remove(home);
             if (nodes.isEmpty() || !members.contains(home)) {
-              throw ended(home);
+              throw exitedError(home);
             }
-            told.accept("continuing without " + ended(home).getMessage());
+            progressMessages.accept("continuing without " + exitedError(home).getMessage());
           }
         });
   }
 
-  private static MillraceException ended(Path folder) {
+  private static MillraceException exitedError(Path folder) {
     ProcessOutputLog output = new ProcessOutputLog(folder);
     return new MillraceException(
         ErrorCode.CONFIGURATION,

@@ -46,13 +46,13 @@ final class LocalProcesses implements AutoCloseable {
             ParentWatchdog.OWNER,
             Long.toString(ProcessHandle.current().pid()),
             JAVA_OPTIONS,
-            share(request.nodes()) + " " + context.variable(JAVA_OPTIONS).orElse(""));
+            jvmOptions(request.nodes()) + " " + context.variable(JAVA_OPTIONS).orElse(""));
     this.launcher =
         Launcher.of(context, variables).with(Launcher.FREE_PORTS).with(request.settings());
   }
 
   /// The JVM's options that give a node its share of the machine.
-  private static String share(int nodes) {
+  private static String jvmOptions(int nodes) {
     int processors = Runtime.getRuntime().availableProcessors() / nodes;
     return processors <= 2
         ? "-Xmx192m"

@@ -45,6 +45,7 @@ final class Monitor {
 
   /// The epoch of the restart lease under which a sibling started this monitor, or 0 if none did.
   private final long startedUnder;
+
   private final Clock clock;
   private final List<WatchedNode> nodes = new CopyOnWriteArrayList<>();
   private volatile @Nullable RuntimeException failure;
@@ -75,9 +76,9 @@ final class Monitor {
         .nodes()
         .forEach(home -> nodes.add(new WatchedNode(home, () -> start(home), request.restart())));
     step();
-    Thread reporter = beside("siblings", () -> report(shutdown));
+    Thread reporter = startBackgroundLoop("siblings", () -> report(shutdown));
     if (request.restart()) {
-      beside(
+      startBackgroundLoop(
           "gateways",
           () ->
               repeat(
@@ -110,7 +111,7 @@ final class Monitor {
       throw failed;
     }
     nodes.forEach(node -> node.step(clock.nanoTime()));
-    new ProcessOutputLog(folder).bound();
+    new ProcessOutputLog(folder).truncateIfTooLarge();
   }
 
   private void report(ShutdownSignal shutdown) {
@@ -135,7 +136,7 @@ final class Monitor {
     }
   }
 
-  private Thread beside(String name, Runnable loop) {
+  private Thread startBackgroundLoop(String name, Runnable loop) {
     return Thread.ofVirtual()
         .name("millrace-" + name)
         .start(() -> {
@@ -150,6 +151,6 @@ final class Monitor {
   private static void repeat(ShutdownSignal shutdown, Duration pause, Runnable step) {
     do {
       step.run();
-    } while (!shutdown.within(pause));
+    } while (!shutdown.awaitShutdown(pause));
   }
 }

@@ -17,13 +17,13 @@ public final class ParentWatchdog {
 
   /// Starts watching the owner. When the owner exits, this process shuts down as it would on
   /// SIGTERM.
-  public static void hold(long ownerPid) {
+  public static void watchOwner(long ownerPid) {
     Optional<ProcessHandle> owner = ProcessHandle.of(ownerPid);
     Thread.ofPlatform()
         .daemon()
         .name("millrace-parent-watchdog")
         .start(() -> {
-          while (owner.filter(Processes::runs).isPresent()) {
+          while (owner.filter(Processes::isRunning).isPresent()) {
             // house: it waits for the end of its owner, and is no part of a node
             Waits.uninterrupted(() -> Thread.sleep(POLL));
           }

@@ -43,7 +43,7 @@ final class PeerMonitors {
   private final Clock clock;
   private long startedUnder;
   private long responses;
-  private boolean complained;
+  private boolean failureLogged;
   private List<MonitorStatus> silentBefore = List.of();
 
   /// @param startedUnder the epoch of the lease under which a sibling started this monitor, or 0
@@ -67,7 +67,7 @@ final class PeerMonitors {
       // silent.
       silent.stream()
           .filter(silentBefore::contains)
-          .forEach(sibling -> claim(sibling, restart.get()));
+          .forEach(sibling -> acquireLeaseAndRestart(sibling, restart.get()));
     }
     silentBefore = silent;
   }
@@ -80,16 +80,16 @@ final class PeerMonitors {
         LOG.info("event=monitor-heard siblings={}", siblings.size());
       }
       startedUnder = 0;
-      complained = false;
+      failureLogged = false;
       return siblings;
     } catch (MillraceException e) {
       if (e.code() == ErrorCode.STALE_EPOCH) {
         throw e;
       }
-      if (!complained) {
+      if (!failureLogged) {
         LOG.info("event=monitor-alone reason=\"{}\"", e.getMessage());
       }
-      complained = true;
+      failureLogged = true;
       responses = 0;
       return List.of();
     }
@@ -98,7 +98,7 @@ final class PeerMonitors {
   /// Acquires the lease for restarting a sibling, and starts the restart. The lease is timed from
   /// when the request was sent, and only two thirds of it are used, so this monitor finishes before
   /// another can acquire it.
-  private void claim(MonitorStatus sibling, Restart action) {
+  private void acquireLeaseAndRestart(MonitorStatus sibling, Restart action) {
     long sentNanos = clock.nanoTime();
     try {
       Lease lease = leader.call(MonitorCalls.RESTART, sibling.machine());

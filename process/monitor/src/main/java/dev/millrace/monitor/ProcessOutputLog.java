@@ -56,7 +56,7 @@ record ProcessOutputLog(Path folder) {
   }
 
   /// Empties the file when it is too long.
-  void bound() {
+  void truncateIfTooLarge() {
     try {
       if (file().toFile().length() > MAX_BYTES) {
         Files.write(file(), new byte[0]);

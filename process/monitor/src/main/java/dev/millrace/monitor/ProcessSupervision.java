@@ -47,7 +47,7 @@ public final class ProcessSupervision implements Supervision {
   public void local(
       LocalRequest request,
       Terminal terminal,
-      Consumer<String> told,
+      Consumer<String> progressMessages,
       Consumer<List<LocalNode>> ready) {
     LocalCluster.check(request);
     runExclusively(
@@ -56,7 +56,7 @@ public final class ProcessSupervision implements Supervision {
         terminal,
         shutdown -> {
           try (LocalProcesses processes = new LocalProcesses(request, terminal.context())) {
-            new LocalCluster(request, processes, shutdown, told, clock).run(ready);
+            new LocalCluster(request, processes, shutdown, progressMessages, clock).run(ready);
           }
         });
   }
@@ -97,7 +97,7 @@ public final class ProcessSupervision implements Supervision {
     for (HomeProcess process : processes) {
       List<ProcessHandle> one = ProcessHandle.of(process.pid()).stream().toList();
       Processes.stop(one, STOP_WAIT);
-      if (one.stream().anyMatch(Processes::runs)) {
+      if (one.stream().anyMatch(Processes::isRunning)) {
         throw new MillraceException(
             ErrorCode.TIMEOUT,
             "process %s: it is still running after %s s: see %s, or stop it with 'kill -9' (no stored files will be lost)"

@@ -25,7 +25,7 @@ final class Processes {
 
   /// Returns whether a process is running and isn't a zombie. The JDK considers a process alive
   /// until its parent reaps it, and a container's init process may never reap orphans.
-  static boolean runs(ProcessHandle process) {
+  static boolean isRunning(ProcessHandle process) {
     // house: this runs several times a second, and a channel costs several times as much
     try (var file = new FileInputStream("/proc/" + process.pid() + "/stat")) {
       String stat = new String(file.readAllBytes(), StandardCharsets.ISO_8859_1);
@@ -48,7 +48,7 @@ final class Processes {
   /// Returns the Millrace systemd unit that started a process, if any.
   static Optional<String> unit(ProcessHandle process) {
     try {
-      return UNIT.matcher(Files.readString(about(process.pid()).resolve("cgroup")))
+      return UNIT.matcher(Files.readString(procFolder(process.pid()).resolve("cgroup")))
           .results()
           .map(found -> found.group(1))
           .findFirst();
@@ -60,7 +60,7 @@ final class Processes {
   /// Checks that a process really has the file open. Lock holders are found by inode number, which
   /// a file on another disk may share.
   private static boolean hasOpen(long pid, Path file) {
-    try (Stream<Path> descriptors = Files.list(about(pid).resolve("fd"))) {
+    try (Stream<Path> descriptors = Files.list(procFolder(pid).resolve("fd"))) {
       return descriptors.anyMatch(descriptor -> isSame(descriptor, file));
     } catch (IOException | UncheckedIOException e) {
       return false;
@@ -75,26 +75,26 @@ final class Processes {
     }
   }
 
-  private static Path about(long pid) {
+  private static Path procFolder(long pid) {
     return Path.of("/proc", Long.toString(pid));
   }
 
-  /// Asks processes to stop, and waits up to `atMost` for them to exit.
-  static void stop(List<ProcessHandle> processes, Duration atMost) {
+  /// Asks processes to stop, and waits up to `timeout` for them to exit.
+  static void stop(List<ProcessHandle> processes, Duration timeout) {
     processes.forEach(ProcessHandle::destroy);
-    await(processes, atMost);
+    await(processes, timeout);
   }
 
-  /// Kills processes, and waits up to `atMost` for them to exit.
-  static void kill(List<ProcessHandle> processes, Duration atMost) {
+  /// Kills processes, and waits up to `timeout` for them to exit.
+  static void kill(List<ProcessHandle> processes, Duration timeout) {
     processes.forEach(ProcessHandle::destroyForcibly);
-    await(processes, atMost);
+    await(processes, timeout);
   }
 
-  private static void await(List<ProcessHandle> processes, Duration atMost) {
+  private static void await(List<ProcessHandle> processes, Duration timeout) {
     long start = Clock.system().nanoTime();
-    while (processes.stream().anyMatch(Processes::runs)
-        && Clock.system().nanoTime() - start < atMost.toNanos()) {
+    while (processes.stream().anyMatch(Processes::isRunning)
+        && Clock.system().nanoTime() - start < timeout.toNanos()) {
       Waits.uninterrupted(() -> Thread.sleep(POLL));
     }
   }

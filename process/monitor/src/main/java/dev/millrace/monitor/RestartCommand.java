@@ -23,14 +23,14 @@ record RestartCommand(String command, ProcessOutputLog output) implements PeerMo
 
   /// Matches safe machine names and addresses. They are supplied by another machine, so they must
   /// not contain shell metacharacters or look like an option.
-  private static final Pattern PLAIN = Pattern.compile("[\\p{L}\\p{N}:_][\\p{L}\\p{N}:_.%-]*");
+  private static final Pattern SAFE_NAME = Pattern.compile("[\\p{L}\\p{N}:_][\\p{L}\\p{N}:_.%-]*");
 
   private static final Logger LOG = LoggerFactory.getLogger(RestartCommand.class);
 
   @Override
   public void begin(MonitorStatus sibling, Lease lease, Duration atMost) {
     String restarter = lease.holder().orElseThrow();
-    if (!Stream.of(sibling.machine(), sibling.host()).allMatch(PLAIN.asMatchPredicate())) {
+    if (!Stream.of(sibling.machine(), sibling.host()).allMatch(SAFE_NAME.asMatchPredicate())) {
       throw MillraceException.invalid(
           "machine '%s': its name or address is not safe in a command: use letters, digits, dots and hyphens"
               .formatted(Text.printable(sibling.machine())));

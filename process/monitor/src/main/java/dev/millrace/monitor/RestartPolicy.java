@@ -12,13 +12,13 @@ final class RestartPolicy {
   static final Duration STABLE_AFTER = Duration.ofSeconds(60);
 
   /// The number of consecutive exits that counts as a crash loop.
-  private static final int LOOP_ENDS = 6;
+  private static final int CRASH_LOOP_EXITS = 6;
 
   /// The shortest period that a crash loop message shows.
   private static final long LOOP_MINUTES = 2;
 
   private final Backoff backoff = new Backoff(Duration.ofSeconds(1), Duration.ofSeconds(60));
-  private int ends;
+  private int consecutiveExits;
   private long firstEndNanos;
   private long lastEndNanos;
   private long startNanos;
@@ -29,31 +29,32 @@ final class RestartPolicy {
 
   void running(long now) {
     if (now - startNanos >= STABLE_AFTER.toNanos()) {
-      ends = 0;
+      consecutiveExits = 0;
       backoff.reset();
     }
   }
 
   /// Records that the process has exited, and returns the pause before the next start.
   Duration ended(long now) {
-    if (ends++ == 0) {
+    if (consecutiveExits++ == 0) {
       firstEndNanos = now;
     }
     lastEndNanos = now;
-    backoff.begin(now);
+    backoff.recordFailure(now);
     return backoff.pause();
   }
 
   boolean due(long now) {
-    return backoff.over(now);
+    return backoff.isDue(now);
   }
 
   /// Returns a text such as `crash loop: 6 in 2 min`, or empty when the process is not in such a
   /// loop.
-  Optional<String> loop() {
+  Optional<String> crashLoopMessage() {
     long minutes = Math.ceilDiv(lastEndNanos - firstEndNanos, TimeUnit.MINUTES.toNanos(1));
-    return ends < LOOP_ENDS
+    return consecutiveExits < CRASH_LOOP_EXITS
         ? Optional.empty()
-        : Optional.of("crash loop: " + ends + " in " + Math.max(LOOP_MINUTES, minutes) + " min");
+        : Optional.of(
+            "crash loop: " + consecutiveExits + " in " + Math.max(LOOP_MINUTES, minutes) + " min");
   }
 }

@@ -8,18 +8,18 @@ import java.util.concurrent.TimeUnit;
 
 /// Signals that the user or the system has requested a shutdown. Thread-safe.
 final class ShutdownSignal implements AutoCloseable {
-  private final CountDownLatch asked = new CountDownLatch(1);
+  private final CountDownLatch requested = new CountDownLatch(1);
   private final Terminal.Registration registration;
 
   ShutdownSignal(Terminal.Interrupts interrupts) {
-    this.registration = interrupts.on(asked::countDown);
+    this.registration = interrupts.on(requested::countDown);
   }
 
   /// Waits up to `pause`, and returns whether shutdown was requested. Returns immediately if it
   /// already was.
-  boolean within(Duration pause) {
+  boolean awaitShutdown(Duration pause) {
     try {
-      return asked.await(pause.toNanos(), TimeUnit.NANOSECONDS);
+      return requested.await(pause.toNanos(), TimeUnit.NANOSECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       return true;
@@ -27,13 +27,13 @@ final class ShutdownSignal implements AutoCloseable {
   }
 
   void await() {
-    Waits.uninterrupted(asked::await);
+    Waits.uninterrupted(requested::await);
   }
 
   /// Also signals a shutdown, so that all waiting threads finish.
   @Override
   public void close() {
-    asked.countDown();
+    requested.countDown();
     registration.close();
   }
 }

@@ -35,7 +35,7 @@ final class WatchedNode {
   private int starts;
 
   @GuardedBy("this")
-  private String lastEnd = "";
+  private String lastExitReason = "";
 
   /// @param restart false to only adopt running processes, and never start one
   WatchedNode(Path home, Supplier<ProcessHandle> starter, boolean restart) {
@@ -53,22 +53,22 @@ final class WatchedNode {
   synchronized void step(long nowNanos) {
     if (process == null) {
       try {
-        begin(nowNanos);
+        adoptOrStart(nowNanos);
       } catch (MillraceException e) {
         ended(nowNanos, String.valueOf(e.getMessage()));
       }
       return;
     }
-    if (Processes.runs(process)) {
+    if (Processes.isRunning(process)) {
       policy.running(nowNanos);
     } else {
       ended(nowNanos, "last line " + output.lastLine());
     }
-    output.bound();
+    output.truncateIfTooLarge();
   }
 
   @GuardedBy("this")
-  private void begin(long nowNanos) {
+  private void adoptOrStart(long nowNanos) {
     Optional<ProcessHandle> running = Processes.holding(home, "up");
     if (running.isPresent() || (restart && policy.due(nowNanos))) {
       process = running.orElseGet(starter);
@@ -82,7 +82,7 @@ final class WatchedNode {
   @GuardedBy("this")
   private void ended(long nowNanos, String how) {
     process = null;
-    lastEnd = how;
+    lastExitReason = how;
     Duration pause = policy.ended(nowNanos);
     ProcessTable.Entry entry = entry();
     if (entry.state() == State.LOOPING) {
@@ -102,13 +102,13 @@ final class WatchedNode {
   }
 
   synchronized ProcessTable.Entry entry() {
-    Optional<String> loop = policy.loop();
+    Optional<String> loop = policy.crashLoopMessage();
     if (restart && loop.isPresent()) {
-      return entry(State.LOOPING, loop.get() + ": " + lastEnd);
+      return entry(State.LOOPING, loop.get() + ": " + lastExitReason);
     }
     return process != null
         ? entry(State.RUNNING, "")
-        : entry(restart ? State.WAITING : State.DOWN, lastEnd);
+        : entry(restart ? State.WAITING : State.DOWN, lastExitReason);
   }
 
   @GuardedBy("this")

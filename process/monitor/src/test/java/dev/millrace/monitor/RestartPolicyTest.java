@@ -25,20 +25,20 @@ final class RestartPolicyTest {
     assertThat(policy.due(now)).isTrue();
     assertThat(Stream.generate(this::crash).limit(10))
         .containsExactly(1L, 2L, 4L, 8L, 16L, 32L, 60L, 60L, 60L, 60L);
-    assertThat(policy.loop()).contains("crash loop: 10 in 5 min");
+    assertThat(policy.crashLoopMessage()).contains("crash loop: 10 in 5 min");
   }
 
   @Test
   void aMinuteOfRunningEndsALoop() {
-    while (policy.loop().isEmpty()) {
+    while (policy.crashLoopMessage().isEmpty()) {
       crash();
     }
     policy.started(now);
     now += RestartPolicy.STABLE_AFTER.toNanos();
     policy.running(now - 1);
-    assertThat(policy.loop()).isPresent();
+    assertThat(policy.crashLoopMessage()).isPresent();
     policy.running(now);
-    assertThat(policy.loop()).isEmpty();
+    assertThat(policy.crashLoopMessage()).isEmpty();
     assertThat(crash()).isOne();
   }
 }

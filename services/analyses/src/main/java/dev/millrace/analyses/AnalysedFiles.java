@@ -43,7 +43,7 @@ public record AnalysedFiles(Catalog catalog) {
   /// Returns the suffix that an automation rule adds to a result's name when it keeps a separate
   /// result for each file version. The suffix is the timestamp in the version id, plus four digits
   /// that order ids from the same millisecond.
-  public static String stamp(VersionId version) {
+  public static String versionSuffix(VersionId version) {
     return STAMP.format(Instant.ofEpochMilli(IdSource.millis(version.value())))
         + version.toString().substring(12, 16);
   }
@@ -74,7 +74,7 @@ public record AnalysedFiles(Catalog catalog) {
       } else {
         present = MoveRecord.present(catalog::query, input);
         if (present.equals(input) && !files.isEmpty()) {
-          present = following(input, inputs.getFirst(), files.getFirst().version());
+          present = guessMovedName(input, inputs.getFirst(), files.getFirst().version());
         }
       }
       files.add(new AnalysedFile(present, input.version().map(contents::get)));
@@ -84,7 +84,8 @@ public record AnalysedFiles(Catalog catalog) {
 
   /// Guesses the new name of a file whose move wasn't recorded, assuming that it moved with the
   /// main file's folder.
-  private static ObjectRef following(ObjectRef file, ObjectRef mainBefore, ObjectRef mainAfter) {
+  private static ObjectRef guessMovedName(
+      ObjectRef file, ObjectRef mainBefore, ObjectRef mainAfter) {
     KeyScope name =
         KeyScope.of(file.bucket(), file.key()).moved(folderOf(mainBefore), folderOf(mainAfter));
     return new ObjectRef(name.bucket(), new ObjectKey(name.path()), file.version());
@@ -101,7 +102,7 @@ public record AnalysedFiles(Catalog catalog) {
     return files.stream()
             .limit(1)
             .flatMap(main -> main.version().version().stream())
-            .noneMatch(id -> result.path().contains(stamp(id)))
+            .noneMatch(id -> result.path().contains(versionSuffix(id)))
         && files.stream()
             .anyMatch(file ->
                 versions

@@ -38,37 +38,37 @@ import java.util.stream.Stream;
 /// the old name. Thread-safe.
 public final class AnalysisMoves implements MoveParticipant {
   private final FileAnalyses analyses;
-  private final Guard rights;
+  private final Guard guard;
   private final UncheckedVersionLookup versions;
   private final Catalog catalog;
   private final Supplier<Jobs> jobs;
 
   /// @param jobs the job interface, without permission checks
-  public AnalysisMoves(Catalog catalog, Guard rights, Supplier<Jobs> jobs) {
+  public AnalysisMoves(Catalog catalog, Guard guard, Supplier<Jobs> jobs) {
     this.versions = new UncheckedVersionLookup(catalog);
     this.catalog = catalog;
     this.jobs = jobs;
     this.analyses = new FileAnalyses(catalog);
-    this.rights = rights;
+    this.guard = guard;
   }
 
   public void addTo(Handlers handlers) {
-    handlers.addAction(MoveOperations.NOTE_RENAME, this::note);
+    handlers.addAction(MoveOperations.NOTE_RENAME, this::recordRename);
   }
 
-  private void note(Caller caller, Renamed rename) {
-    rights.require(caller, Right.READ, rename.from().bucket(), rename.from().path());
-    rights.require(caller, Right.DELETE, rename.from().bucket(), rename.from().path());
-    rights.require(caller, Right.WRITE, rename.to().bucket(), rename.to().path());
+  private void recordRename(Caller caller, Renamed rename) {
+    guard.require(caller, Right.READ, rename.from().bucket(), rename.from().path());
+    guard.require(caller, Right.DELETE, rename.from().bucket(), rename.from().path());
+    guard.require(caller, Right.WRITE, rename.to().bucket(), rename.to().path());
     if (rename.from().folder() != rename.to().folder()) {
       throw MillraceException.invalid(
           Text.printable(rename.to().toString())
               + ": only one of the two names is a folder: end both with '/', or neither");
     }
-    analyses.follow(
+    analyses.followRename(
         rename.from(),
         rename.to(),
-        result -> rights.may(caller, Right.WRITE, result.bucket(), result.path()));
+        result -> guard.may(caller, Right.WRITE, result.bucket(), result.path()));
   }
 
   @Override
@@ -142,7 +142,7 @@ public final class AnalysisMoves implements MoveParticipant {
         .forEach(it -> {
           var _ =
               UncheckedVersionLookup.unlessMissing(() ->
-                  rights.files(caller).delete(to.bucket(), it.key(), Optional.of(it.version())));
+                  guard.files(caller).delete(to.bucket(), it.key(), Optional.of(it.version())));
         });
   }
 
@@ -177,8 +177,9 @@ public final class AnalysisMoves implements MoveParticipant {
     if (!move.skips()) {
       affectedAnalyses(move)
           .map(FileAnalysis::result)
-          .forEach(
-              from -> move.target(from).ifPresent(to -> deleteSurplus(move.unchecked(), from, to)));
+          .forEach(from ->
+              move.target(from)
+                  .ifPresent(to -> deleteSurplus(move.callerWithAllPermissions(), from, to)));
     }
   }
 
@@ -206,7 +207,7 @@ public final class AnalysisMoves implements MoveParticipant {
   public List<RecordChange> follow(Move move, List<MovedKey> keys) {
     var records = new Records(catalog);
     return move.sources().stream().anyMatch(source -> FileAnalyses.mayExist(records, source))
-        ? analyses.moving(move, keys)
+        ? analyses.changesForMove(move, keys)
         : List.of();
   }
 }

@@ -59,7 +59,7 @@ public final class AnalysisRecords {
 
   /// The report of a failed analysis is always smaller than this, so larger reports needn't be
   /// read.
-  private static final int FAILURE_BYTES = 1 << 20;
+  private static final int MAX_FAILURE_REPORT_BYTES = 1 << 20;
 
   private final Records records;
   private final FileAnalyses byFile;
@@ -115,7 +115,7 @@ public final class AnalysisRecords {
                         "",
                         detail == FindingDetail.DETAILS ? Optional.of("") : Optional.empty(),
                         List.of())))
-            .after(recomputed ? alreadyKnown(request) : Optional.empty()),
+            .withEarlier(recomputed ? alreadyKnown(request) : Optional.empty()),
         recomputed ? Priority.LOW : Priority.NORMAL);
   }
 
@@ -131,7 +131,7 @@ public final class AnalysisRecords {
             .orElse(Review.CLOSED);
     if (review.standing() == Review.Status.PENDING
         || review.standing() == Review.Status.CLOSED
-        || review.due()) {
+        || review.isMessageDue()) {
       return review.earlier();
     }
     return Failures.emptyOn(
@@ -156,11 +156,11 @@ public final class AnalysisRecords {
       throw MillraceException.invalid(
           "analysis: no inputs, or a path with a final '/': specify the files and the folder");
     }
-    Template template = BuiltIn.orJson(request.template());
+    Template template = BuiltIn.fromNameOrJson(request.template());
     TemplateRecords.requireFormat(records, template);
 
     // Release 0.3 would not delete the index entries of a review.
-    boolean reviewed = records.inForce(FeatureFormat.MOVES);
+    boolean reviewsSupported = records.inForce(FeatureFormat.MOVES);
     JobProgress progress =
         jobs.submit(
             Analyses.job(
@@ -181,11 +181,11 @@ public final class AnalysisRecords {
             progress.job().id(),
             progress.job().createdMillis(),
             List.of(),
-            reviewed ? Optional.of(review) : Optional.empty());
+            reviewsSupported ? Optional.of(review) : Optional.empty());
     Optional<StoredAnalysis> earlier = byFile.put(started);
-    if (reviewed
+    if (reviewsSupported
         && guard.may(caller, Right.WRITE, started.input(0).bucket(), started.input(0).path())) {
-      closeUnjudged(started);
+      closeInconclusiveReviews(started);
     }
     if (earlier.isPresent() && may(caller, Right.DELETE, started)) {
       earlier.filter(it -> !it.job().equals(started.job())).ifPresent(this::cancel);
@@ -210,7 +210,7 @@ public final class AnalysisRecords {
 
   /// Closes the reviews of earlier, inconclusive analyses of the same recording, wherever their
   /// results are stored. If the new analysis is inconclusive too, it is listed in their place.
-  private void closeUnjudged(StoredAnalysis started) {
+  private void closeInconclusiveReviews(StoredAnalysis started) {
     List<String> terms =
         Stream.of(Review.Status.QUESTION, Review.Status.FAILED, Review.Status.NOT_JUDGED)
             .map(status -> StoredAnalysis.openTerm(status) + FileIndex.term(started.input(0)))
@@ -234,10 +234,10 @@ public final class AnalysisRecords {
     while (true) {
       var page = records.list(KIND, selection.under().orElse(""), after, PAGE);
       for (Row<StoredAnalysis> row : page.entries()) {
-        StoredAnalysis one = row.value();
-        if (may(caller, Right.READ, one)
-            && selection.input().map(input -> reads(one, input)).orElse(true)) {
-          view(one).ifPresent(found::add);
+        StoredAnalysis analysis = row.value();
+        if (may(caller, Right.READ, analysis)
+            && selection.input().map(input -> hasInputAt(analysis, input)).orElse(true)) {
+          view(analysis).ifPresent(found::add);
         }
         after = Optional.of(row.key());
         if (found.size() == PAGE) {
@@ -261,15 +261,18 @@ public final class AnalysisRecords {
             ContentTag.of(file),
             result -> guard.may(caller, Right.WRITE, result.bucket(), result.path()))
         .stream()
-        .filter(one -> may(caller, Right.READ, one))
-        .flatMap(one -> view(one).stream())
+        .filter(analysis -> may(caller, Right.READ, analysis))
+        .flatMap(analysis -> view(analysis).stream())
         .findFirst();
   }
 
-  private boolean reads(StoredAnalysis analysis, String place) {
+  private boolean hasInputAt(StoredAnalysis analysis, String fileOrFolder) {
     return byFile.withAllInputs(analysis).inputs().stream()
         .map(input -> input.bucket() + "/" + input.key())
-        .anyMatch(input -> place.endsWith("/") ? input.startsWith(place) : input.equals(place));
+        .anyMatch(input ->
+            fileOrFolder.endsWith("/")
+                ? input.startsWith(fileOrFolder)
+                : input.equals(fileOrFolder));
   }
 
   /// Describes an analysis, or returns empty if its result files were deleted directly.
@@ -298,7 +301,7 @@ public final class AnalysisRecords {
     var report =
         ObjectRef.current(analysis.bucket(), new ObjectKey(analysis.path() + "/" + Report.FILE));
     try {
-      return engine.files().stat(report).sizeBytes() > FAILURE_BYTES
+      return engine.files().stat(report).sizeBytes() > MAX_FAILURE_REPORT_BYTES
           ? Optional.empty()
           : Analyses.report(engine.files(), analysis.bucket(), analysis.path().value()).failure();
     } catch (MillraceException e) {
@@ -309,17 +312,17 @@ public final class AnalysisRecords {
     }
   }
 
-  private Analysis view(StoredAnalysis one, State state, Optional<String> failure) {
+  private Analysis view(StoredAnalysis analysis, State state, Optional<String> failure) {
     return new Analysis(
-        one.bucket(),
-        one.path(),
-        byFile.withAllInputs(one).inputs(),
-        one.template(),
-        one.job(),
-        one.startedMillis(),
+        analysis.bucket(),
+        analysis.path(),
+        byFile.withAllInputs(analysis).inputs(),
+        analysis.template(),
+        analysis.job(),
+        analysis.startedMillis(),
         state,
         failure,
-        Optional.of(one.recording()));
+        Optional.of(analysis.recordingId()));
   }
 
   private void delete(Caller caller, AnalysisOperations.OfResult request) {

@@ -32,11 +32,12 @@ public final class CohortReader {
   private final Guard guard;
   private final Audit audit;
   private final Millrace engine;
-  private final RecordingResults byRecording;
+  private final RecordingResults recordingResults;
 
   /// @param engine the engine, without permission checks
-  public CohortReader(Guard guard, Audit audit, Millrace engine, RecordingResults byRecording) {
-    this.byRecording = byRecording;
+  public CohortReader(
+      Guard guard, Audit audit, Millrace engine, RecordingResults recordingResults) {
+    this.recordingResults = recordingResults;
     this.guard = guard;
     this.audit = audit;
     this.engine = engine;
@@ -52,21 +53,21 @@ public final class CohortReader {
     }
     Map<String, RecordingSummary> byResult = new LinkedHashMap<>();
     Map<String, String> folders = new LinkedHashMap<>();
-    int signs = 0;
-    int answered = 0;
-    while (answered < request.results().size() && signs < MAX_SIGNS) {
-      OfResult result = request.results().get(answered++);
+    int signCount = 0;
+    int processedCount = 0;
+    while (processedCount < request.results().size() && signCount < MAX_SIGNS) {
+      OfResult result = request.results().get(processedCount++);
       Optional<RecordingSummary> summary = summary(caller, result);
       if (summary.isPresent()) {
-        String place = result.bucket() + "/" + result.path();
-        byResult.put(place, summary.get());
-        folders.merge(result.bucket().value(), place + "/", CohortReader::sharedFolder);
-        signs += summary.get().persons().stream().mapToInt(one -> 1 + one.signs().size()).sum();
+        String resultPath = result.bucket() + "/" + result.path();
+        byResult.put(resultPath, summary.get());
+        folders.merge(result.bucket().value(), resultPath + "/", CohortReader::sharedFolder);
+        signCount += summary.get().persons().stream().mapToInt(one -> 1 + one.signs().size()).sum();
       }
     }
 
     folders.values().forEach(folder -> audit.record(caller, "list-figures", folder));
-    return new RecordingSummaries(byResult, answered);
+    return new RecordingSummaries(byResult, processedCount);
   }
 
   /// Summarises one result. The path may name either the result folder or, as in
@@ -76,7 +77,7 @@ public final class CohortReader {
         guard.may(caller, Right.READ, result.bucket(), result.path() + "/" + Report.FILE);
     Optional<RecordingSummary> direct = mayRead ? read(result) : Optional.empty();
     return direct.or(() ->
-        byRecording
+        recordingResults
             .withReport(caller, KeyScope.of(result.bucket(), result.path()))
             .flatMap(one -> read(new OfResult(one.bucket(), one.path()))));
   }
@@ -86,7 +87,9 @@ public final class CohortReader {
       Report report = Analyses.report(engine.files(), result.bucket(), result.path().value());
       RecordingSummary summary = Summaries.of(report, Analyses.isStale(engine.files(), report));
       boolean outdated =
-          byRecording.analyses().isOutdated(new KeyScope(result.bucket(), result.path() + "/"));
+          recordingResults
+              .analyses()
+              .isOutdated(new KeyScope(result.bucket(), result.path() + "/"));
       return Optional.of(outdated ? OutdatedSummaries.mark(summary) : summary);
     } catch (MillraceException e) {
       return switch (e.code()) {

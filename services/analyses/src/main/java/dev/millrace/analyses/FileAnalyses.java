@@ -122,7 +122,7 @@ public final class FileAnalyses {
       return analysis;
     }
     List<ContentTag> contents =
-        versions.job(origin(analysis.job())).stream()
+        versions.job(originalJob(analysis.job())).stream()
             .flatMap(job -> job.spec().inputs().stream())
             .limit(analysis.inputs().size())
             .flatMap(ref -> versions.find(ref).stream())
@@ -171,7 +171,7 @@ public final class FileAnalyses {
   }
 
   /// Returns the job that actually computed a job's result, which differs if the result was reused.
-  private JobId origin(JobId id) {
+  private JobId originalJob(JobId id) {
     return versions.job(id).flatMap(Job::reusedFrom).orElse(id);
   }
 
@@ -188,8 +188,9 @@ public final class FileAnalyses {
       if (analysis.contents().size() == analysis.inputs().size()
           && IntStream.range(1, analysis.inputs().size())
               .allMatch(i ->
-                  holding(rename.of(analysis.input(i)), analysis.contents().get(i)).isPresent())) {
-        StoredAnalysis present = follow(row, rename, mayChange);
+                  findWithContent(rename.of(analysis.input(i)), analysis.contents().get(i))
+                      .isPresent())) {
+        StoredAnalysis present = followRename(row, rename, mayChange);
         if (isStillValid(present)) {
           found.add(present);
         }
@@ -214,7 +215,7 @@ public final class FileAnalyses {
 
   /// Returns the record changes needed for keys that are being moved. A result's location follows
   /// its report or, if there is no report, its main file.
-  List<RecordChange> moving(Move move, List<MovedKey> keys) {
+  List<RecordChange> changesForMove(Move move, List<MovedKey> keys) {
     Map<KeyScope, MovedKey> byName = new HashMap<>();
     List<String> terms = new ArrayList<>();
     for (MovedKey key : keys) {
@@ -240,7 +241,7 @@ public final class FileAnalyses {
               .filter(to -> !to.path().isEmpty());
       StoredAnalysis after =
           result
-              .map(before::at)
+              .map(before::withResultFolder)
               .orElse(before)
               .with(
                   before.inputs().stream().map(it -> moved(it, byName)).toList(),
@@ -268,13 +269,13 @@ public final class FileAnalyses {
   /// Updates the records whose inputs or results have moved from `from` to `to`.
   ///
   /// @param mayChange tests whether the record for a given result may be changed
-  void follow(KeyScope from, KeyScope to, Predicate<KeyScope> mayChange) {
+  void followRename(KeyScope from, KeyScope to, Predicate<KeyScope> mayChange) {
     for (Row<StoredAnalysis> row : index.find(List.of(FileIndex.within(from)))) {
-      var _ = follow(row, new Rename(from, to), mayChange);
+      var _ = followRename(row, new Rename(from, to), mayChange);
     }
   }
 
-  private StoredAnalysis follow(
+  private StoredAnalysis followRename(
       Row<StoredAnalysis> row, Rename rename, Predicate<KeyScope> mayChange) {
     StoredAnalysis before = row.value();
     if (rename.from().equals(rename.to())) {
@@ -282,14 +283,16 @@ public final class FileAnalyses {
     }
     List<Input> inputs = new ArrayList<>(before.inputs());
     for (int i = 0; i < before.contents().size(); i++) {
-      Optional<StoredVersion> there = holding(rename.of(before.input(i)), before.contents().get(i));
-      if (there.isPresent() && holding(before.input(i), before.contents().get(i)).isEmpty()) {
+      Optional<StoredVersion> renamedVersion =
+          findWithContent(rename.of(before.input(i)), before.contents().get(i));
+      if (renamedVersion.isPresent()
+          && findWithContent(before.input(i), before.contents().get(i)).isEmpty()) {
         inputs.set(
             i,
             new Input(
-                there.get().bucket(),
-                there.get().key(),
-                Optional.of(there.get().id()),
+                renamedVersion.get().bucket(),
+                renamedVersion.get().key(),
+                Optional.of(renamedVersion.get().id()),
                 inputs.get(i).name()));
       }
     }
@@ -297,7 +300,7 @@ public final class FileAnalyses {
     boolean resultMoved =
         !moved.path().isEmpty() && !hasResult(before, before.result()) && hasResult(before, moved);
     StoredAnalysis after =
-        (resultMoved ? before.at(moved) : before).with(inputs, before.contents());
+        (resultMoved ? before.withResultFolder(moved) : before).with(inputs, before.contents());
     if (!after.equals(before) && mayChange.test(after.result())) {
       // If this fails, the next lookup of the file detects the rename again.
       var _ = store(row, after);
@@ -313,7 +316,7 @@ public final class FileAnalyses {
   }
 
   /// Returns the current version of a file, provided that it has the given content.
-  Optional<StoredVersion> holding(KeyScope file, ContentTag content) {
+  Optional<StoredVersion> findWithContent(KeyScope file, ContentTag content) {
     return versions
         .find(ObjectRef.current(file.bucket(), new ObjectKey(file.path())))
         .filter(version -> ContentTag.of(version).equals(content));
@@ -330,8 +333,9 @@ public final class FileAnalyses {
         .filter(file ->
             file.stored()
                 .producer()
-                .filter(
-                    job -> job.equals(analysis.job()) || origin(job).equals(origin(analysis.job())))
+                .filter(job ->
+                    job.equals(analysis.job())
+                        || originalJob(job).equals(originalJob(analysis.job())))
                 .isPresent());
   }
 

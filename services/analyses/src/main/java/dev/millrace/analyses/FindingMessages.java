@@ -25,8 +25,8 @@ public record FindingMessages(
   /// into one message.
   private static final int MAX_SINGLE_MESSAGES = 5;
 
-  private static final int STEP_FINDINGS = 200;
-  private static final int MAX_ENTRIES = 10_000;
+  private static final int MAX_FINDINGS_PER_CALL = 200;
+  private static final int MAX_INDEX_ENTRIES = 10_000;
 
   /// A way to deliver messages to the alert recipients.
   @FunctionalInterface
@@ -37,20 +37,21 @@ public record FindingMessages(
 
   /// Sends the findings that a channel hasn't received yet, worst first.
   ///
-  /// @param name the name of `channel`
-  /// @param names the names of all channels. A message is dropped once all of them have received it
-  public void send(String name, Set<String> names, Channel channel) {
+  /// @param channelName the name of `channel`
+  /// @param allChannelNames the names of all channels. A message is dropped once all of them have
+  ///   received it
+  public void send(String channelName, Set<String> allChannelNames, Channel channel) {
     List<StoredAnalysis> due = new ArrayList<>();
     analyses
         .index()
-        .first(List.of(StoredAnalysis.DUE), MAX_ENTRIES)
-        .filter(row -> !message(row.value()).sent().contains(name))
-        .limit(STEP_FINDINGS)
+        .first(List.of(StoredAnalysis.MESSAGE_DUE_TERM), MAX_INDEX_ENTRIES)
+        .filter(row -> !message(row.value()).sent().contains(channelName))
+        .limit(MAX_FINDINGS_PER_CALL)
         .forEach(row -> {
           if (wanted.apply(message(row.value()).rule()).isPresent()) {
             due.add(row.value());
           } else {
-            noteSent(row.value(), names, names);
+            recordSent(row.value(), allChannelNames, allChannelNames);
           }
         });
     due.sort(
@@ -62,7 +63,7 @@ public record FindingMessages(
           "finding/" + one.job(), text(one), message(one).origin() + "/findings/" + one.job())) {
         return;
       }
-      noteSent(one, Set.of(name), names);
+      recordSent(one, Set.of(channelName), allChannelNames);
     }
     List<StoredAnalysis> rest = due.stream().skip(MAX_SINGLE_MESSAGES).toList();
     String more =
@@ -72,7 +73,7 @@ public record FindingMessages(
             "finding/more/" + rest.getFirst().job(),
             more + " attention",
             message(rest.getFirst()).origin() + "/")) {
-      rest.forEach(one -> noteSent(one, Set.of(name), names));
+      rest.forEach(one -> recordSent(one, Set.of(channelName), allChannelNames));
     }
   }
 
@@ -99,13 +100,13 @@ public record FindingMessages(
 
   /// Records that channels have received a message. The record is looked up again, because it may
   /// have been moved or marked as seen in the meantime.
-  private void noteSent(StoredAnalysis analysis, Set<String> channels, Set<String> all) {
+  private void recordSent(StoredAnalysis analysis, Set<String> channels, Set<String> allChannels) {
     Records.retry(() -> {
       Optional<Row<StoredAnalysis>> row =
           analyses
               .index()
               .first(List.of(StoredAnalysis.jobTerm(analysis.job())), 1)
-              .filter(it -> it.value().review().orElseThrow().due())
+              .filter(it -> it.value().review().orElseThrow().isMessageDue())
               .findAny();
       row.map(Row::value)
           .ifPresent(now -> {
@@ -116,7 +117,7 @@ public record FindingMessages(
                 now.review()
                     .orElseThrow()
                     .with(
-                        sent.containsAll(all)
+                        sent.containsAll(allChannels)
                             ? Optional.empty()
                             : Optional.of(
                                 new Message(

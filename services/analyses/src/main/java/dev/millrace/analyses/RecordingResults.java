@@ -64,7 +64,7 @@ public record RecordingResults(
             .allMatch(i -> {
               KeyScope file = analysis.input(i);
               return guard.may(caller, Right.READ, file.bucket(), file.path())
-                  && analyses.holding(file, analysis.contents().get(i)).isPresent();
+                  && analyses.findWithContent(file, analysis.contents().get(i)).isPresent();
             });
   }
 

@@ -67,7 +67,7 @@ record Review(
   }
 
   /// Returns whether the notification is ready to be sent.
-  boolean due() {
+  boolean isMessageDue() {
     return open() && standing != Status.PENDING && message.isPresent();
   }
 
@@ -75,7 +75,7 @@ record Review(
     return new Review(standing, priority, seen, other, earlier);
   }
 
-  Review after(Optional<Earlier> other) {
+  Review withEarlier(Optional<Earlier> other) {
     return new Review(standing, priority, seen, message, other);
   }
 

@@ -36,7 +36,7 @@ public final class Reviewer {
 
   /// The key of a marker entry in the index. The entry exists once every analysis from an earlier
   /// release has been given a review.
-  private static final String COMPLETE = "#reviewed";
+  private static final String BACKFILL_DONE_KEY = "#reviewed";
 
   private static final int TEXT_CHARACTERS = 400;
 
@@ -48,9 +48,9 @@ public final class Reviewer {
 
   /// The cursors from which the next step continues, for pending analyses and for analyses from
   /// earlier releases.
-  private volatile Optional<String> pendingAfter = Optional.empty();
+  private volatile Optional<String> pendingCursor = Optional.empty();
 
-  private volatile Optional<String> earlierAfter = Optional.empty();
+  private volatile Optional<String> backfillCursor = Optional.empty();
 
   /// @param engine the engine, without permission checks
   /// @param publicUrl this gateway's URL; empty while it isn't listening
@@ -70,16 +70,17 @@ public final class Reviewer {
       DutyRun.idleUntilCatalogChanges();
       return;
     }
-    if (!records.any(StoredAnalysis.BY_FILE, COMPLETE) && records.inForce(FeatureFormat.MOVES)) {
-      enterEarlier();
+    if (!records.any(StoredAnalysis.BY_FILE, BACKFILL_DONE_KEY)
+        && records.inForce(FeatureFormat.MOVES)) {
+      backfillReviews();
     }
     var page =
         records.list(
             StoredAnalysis.BY_FILE,
             StoredAnalysis.openTerm(Status.PENDING),
-            pendingAfter,
+            pendingCursor,
             STEP_RECORDS);
-    pendingAfter = next(page);
+    pendingCursor = next(page);
     for (String key : page.entries().stream().map(it -> it.value().key()).distinct().toList()) {
       try {
         records
@@ -95,20 +96,20 @@ public final class Reviewer {
 
   /// Adds a review to the next page of analyses from releases that had no reviews. Recent analyses
   /// become pending, and older ones are closed.
-  private void enterEarlier() {
-    var page = records.list(StoredAnalysis.KIND, "", earlierAfter, STEP_RECORDS);
-    boolean all = true;
+  private void backfillReviews() {
+    var page = records.list(StoredAnalysis.KIND, "", backfillCursor, STEP_RECORDS);
+    boolean allStored = true;
     for (Row<StoredAnalysis> row : page.entries()) {
       if (row.value().review().isEmpty()) {
-        all &=
+        allStored &=
             analyses.store(
                 row, row.value().with(isRecent(row.value()) ? Review.PENDING : Review.CLOSED));
       }
     }
-    if (all) {
-      earlierAfter = next(page);
+    if (allStored) {
+      backfillCursor = next(page);
       if (page.last()) {
-        records.change(StoredAnalysis.BY_FILE.put(COMPLETE, new FileIndex.Entry("")));
+        records.change(StoredAnalysis.BY_FILE.put(BACKFILL_DONE_KEY, new FileIndex.Entry("")));
       }
     }
   }
@@ -129,8 +130,8 @@ public final class Reviewer {
     analysis
         .review()
         .filter(before -> before.standing() != Status.CLOSED)
-        .flatMap(
-            before -> after(analysis, before, analysisSummary).filter(it -> !it.equals(before)))
+        .flatMap(before ->
+            nextReview(analysis, before, analysisSummary).filter(it -> !it.equals(before)))
         .ifPresent(after -> {
           var _ = analyses.store(row, analysis.with(after));
         });
@@ -139,7 +140,7 @@ public final class Reviewer {
 
   /// Closes the review of an old analysis whose result has been deleted. A recent result may still
   /// be restored from the trash.
-  void noteMissing(Row<StoredAnalysis> row) {
+  void closeIfOld(Row<StoredAnalysis> row) {
     if (!isRecent(row.value())) {
       var _ = analyses.store(row, row.value().with(Review.CLOSED));
     }
@@ -147,7 +148,7 @@ public final class Reviewer {
 
   /// Returns the next state of a review, or empty while the public URL needed for its message is
   /// unknown.
-  private Optional<Review> after(
+  private Optional<Review> nextReview(
       StoredAnalysis analysis, Review before, Optional<AnalysisSummary> analysisSummary) {
     Status status = analysisSummary.map(AnalysisSummary::standing).orElse(Status.PENDING);
     double priority = analysisSummary.map(AnalysisSummary::priority).orElse(0.0);

@@ -37,7 +37,7 @@ record StoredAnalysis(
   static final int MAX_INPUTS = 100;
 
   /// The index term for analyses whose message is ready to be sent.
-  static final String DUE = "+";
+  static final String MESSAGE_DUE_TERM = "+";
 
   static final Kind<StoredAnalysis> KIND =
       new Kind<>("analysis", StoredAnalysis.class, Kind.Access.NONE);
@@ -65,7 +65,7 @@ record StoredAnalysis(
 
   /// Returns an identifier that is the same for all analyses of the same files with the same
   /// content.
-  String recording() {
+  String recordingId() {
     return Sha256.of((input(0) + "\0" + (contents.isEmpty() ? job : contents)).getBytes(UTF_8))
         .toString();
   }
@@ -87,14 +87,14 @@ record StoredAnalysis(
         Stream.of(result(), input(0))
             .forEach(name -> terms.add(openTerm(it.standing()) + FileIndex.term(name)));
       }
-      if (it.due()) {
-        terms.add(DUE);
+      if (it.isMessageDue()) {
+        terms.add(MESSAGE_DUE_TERM);
       }
     });
     return terms;
   }
 
-  StoredAnalysis at(KeyScope folder) {
+  StoredAnalysis withResultFolder(KeyScope folder) {
     var place = new ObjectKey(folder.path().substring(0, folder.path().length() - 1));
     return new StoredAnalysis(
         folder.bucket(), place, inputs, template, job, startedMillis, contents, review);

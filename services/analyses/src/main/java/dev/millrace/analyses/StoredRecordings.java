@@ -23,7 +23,7 @@ final class StoredRecordings {
 
   /// @param files the file interface with the caller's permissions
   static FoundRecordings find(Files files, FindRecordings request) {
-    Template template = BuiltIn.orJson(request.template());
+    Template template = BuiltIn.fromNameOrJson(request.template());
     for (Map.Entry<String, String> answer : request.answers().entrySet()) {
       template = template.answer(answer.getKey(), answer.getValue());
     }

@@ -67,13 +67,13 @@ public final class TemplateRecords {
     }
   }
 
-  private static String prefix(Caller caller) {
+  private static String keyPrefix(Caller caller) {
     return caller.administrator() ? SHARED : caller.id() + "/";
   }
 
   private AnalysisOperations.NamedTemplates list(Caller caller) {
     Map<String, NamedTemplate> byName = new TreeMap<>();
-    Stream.of(SHARED, prefix(caller))
+    Stream.of(SHARED, keyPrefix(caller))
         .distinct()
         .flatMap(prefix -> records.all(KIND, prefix).stream())
         .forEach(row -> byName.put(row.value().name(), row.value()));
@@ -90,9 +90,9 @@ public final class TemplateRecords {
     String name = template.name();
     refuseBuiltIn(name);
     requireFormat(records, template);
-    String key = prefix(caller) + name;
+    String key = keyPrefix(caller) + name;
     var before = records.get(KIND, key);
-    if (before.isEmpty() && records.all(KIND, prefix(caller)).size() >= MAX_TEMPLATES) {
+    if (before.isEmpty() && records.all(KIND, keyPrefix(caller)).size() >= MAX_TEMPLATES) {
       throw new MillraceException(
           ErrorCode.TOO_LARGE,
           "template '" + name + "': the limit of 100 templates has been reached: remove one");
@@ -111,8 +111,8 @@ public final class TemplateRecords {
 
   private void remove(Caller caller, String name) {
     refuseBuiltIn(name);
-    String key = prefix(caller) + name;
-    if (records.all(KIND, prefix(caller)).stream().noneMatch(row -> row.key().equals(key))) {
+    String key = keyPrefix(caller) + name;
+    if (records.all(KIND, keyPrefix(caller)).stream().noneMatch(row -> row.key().equals(key))) {
       throw new MillraceException(
           ErrorCode.NO_SUCH_RECORD,
           "template '%s': not one of yours: run 'millrace templates ls' to list them"

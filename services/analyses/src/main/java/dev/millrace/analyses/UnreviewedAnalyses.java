@@ -48,7 +48,7 @@ public record UnreviewedAnalyses(
     Guard guard,
     Audit audit) {
   /// The prefix of an item id, which is followed by the job id.
-  private static final String ID = "recording-";
+  private static final String ITEM_ID_PREFIX = "recording-";
 
   /// The limits on index entries read and analyses checked, for each review status.
   private static final int MAX_ENTRIES = 4000;
@@ -60,7 +60,7 @@ public record UnreviewedAnalyses(
 
   /// The number of concurrent catalog queries. Concurrent queries share one round trip among the
   /// masters.
-  private static final int AT_ONCE = 16;
+  private static final int CONCURRENT_QUERIES = 16;
 
   private static final Map<Status, Topic> TOPICS =
       new EnumMap<>(
@@ -79,31 +79,33 @@ public record UnreviewedAnalyses(
   /// Returns the job id in an item id, if the item is a recording.
   public static Optional<JobId> jobOf(String item) {
     return Optional.of(item)
-        .filter(id -> id.matches(ID + "[0-9a-f]{32}"))
-        .map(id -> JobId.parse(id.substring(ID.length())));
+        .filter(id -> id.matches(ITEM_ID_PREFIX + "[0-9a-f]{32}"))
+        .map(id -> JobId.parse(id.substring(ITEM_ID_PREFIX.length())));
   }
 
   /// Lists the open findings, worst first.
   ///
-  /// @param marked the ids of items that the caller has marked as seen for themselves only
-  public Items list(Caller caller, Set<String> marked) {
+  /// @param personallySeenIds the ids of items that the caller has marked as seen for themselves
+  ///   only
+  public Items list(Caller caller, Set<String> personallySeenIds) {
     // The [Reviewer]'s background task would also review these pending analyses, but slightly
     // later.
     List<Row<StoredAnalysis>> pending = rows(caller, Status.PENDING).limit(MAX_LISTED).toList();
-    var _ = each(pending, reviewer::review);
+    var _ = mapConcurrently(pending, reviewer::review);
     boolean more = false;
     List<Row<StoredAnalysis>> found = new ArrayList<>();
     for (Status status : TOPICS.keySet()) {
       List<Row<StoredAnalysis>> rows =
           rows(caller, status)
-              .filter(row -> !marked.contains(ID + row.value().job()))
+              .filter(row -> !personallySeenIds.contains(ITEM_ID_PREFIX + row.value().job()))
               .limit(MAX_COUNTED)
               .toList();
       more |= rows.size() == MAX_COUNTED;
-      each(
+      mapConcurrently(
               rows,
               row ->
-                  isShown(caller, row) && !isRepeated(caller, row.value(), marked)
+                  isShown(caller, row)
+                          && !isHiddenByWorseAnalysis(caller, row.value(), personallySeenIds)
                       ? Optional.of(row)
                       : Optional.empty())
           .stream()
@@ -111,7 +113,7 @@ public record UnreviewedAnalyses(
           .forEach(found::add);
     }
     List<Row<StoredAnalysis>> first = found.stream().limit(MAX_LISTED).toList();
-    List<Item> items = each(first, row -> item(caller, row));
+    List<Item> items = mapConcurrently(first, row -> item(caller, row));
     items.stream()
         .flatMap(item -> item.folder().stream())
         .collect(Collectors.toMap(KeyScope::bucket, KeyScope::toString, CohortReader::sharedFolder))
@@ -122,18 +124,22 @@ public record UnreviewedAnalyses(
         found.size() - first.size() + items.size(),
         more,
         !found.isEmpty()
-            || analyses.index().first(folders(caller).toList(), MAX_LISTED).findAny().isPresent());
+            || analyses
+                .index()
+                .first(readableFolders(caller).toList(), MAX_LISTED)
+                .findAny()
+                .isPresent());
   }
 
-  private static <T> List<T> each(
-      List<Row<StoredAnalysis>> rows, Function<Row<StoredAnalysis>, Optional<T>> step) {
+  private static <T> List<T> mapConcurrently(
+      List<Row<StoredAnalysis>> rows, Function<Row<StoredAnalysis>, Optional<T>> mapper) {
     return rows.stream()
-        .gather(Gatherers.mapConcurrent(AT_ONCE, step))
+        .gather(Gatherers.mapConcurrent(CONCURRENT_QUERIES, mapper))
         .flatMap(Optional::stream)
         .toList();
   }
 
-  private static Stream<String> folders(Caller caller) {
+  private static Stream<String> readableFolders(Caller caller) {
     return caller.administrator()
         ? Stream.of("")
         : caller.grants().stream()
@@ -146,7 +152,9 @@ public record UnreviewedAnalyses(
     return analyses
         .index()
         .first(
-            folders(caller).map(folder -> StoredAnalysis.openTerm(status) + folder).toList(),
+            readableFolders(caller)
+                .map(folder -> StoredAnalysis.openTerm(status) + folder)
+                .toList(),
             MAX_ENTRIES);
   }
 
@@ -155,18 +163,19 @@ public record UnreviewedAnalyses(
     if (analyses.hasResult(analysis, analysis.result())) {
       return mayReadResult(caller, analysis) || byRecording.mayRead(caller, analysis);
     }
-    reviewer.noteMissing(row);
+    reviewer.closeIfOld(row);
     return reviewer.state(analysis) != JobState.SUCCEEDED && byRecording.mayRead(caller, analysis);
   }
 
   /// Returns whether a worse analysis of the same recording hides this one, so that each recording
   /// is listed only once. Marking an analysis as seen also covers the analyses that had been
   /// started by then.
-  private boolean isRepeated(Caller caller, StoredAnalysis analysis, Set<String> marked) {
+  private boolean isHiddenByWorseAnalysis(
+      Caller caller, StoredAnalysis analysis, Set<String> personallySeenIds) {
     return analyses
         .index()
         .first(List.of(FileIndex.term(analysis.input(0))), MAX_LISTED)
-        .filter(row -> row.value().recording().equals(analysis.recording()))
+        .filter(row -> row.value().recordingId().equals(analysis.recordingId()))
         .filter(row ->
             row.value()
                 .review()
@@ -178,7 +187,7 @@ public record UnreviewedAnalyses(
                 .isPresent())
         .filter(row -> WORST_FIRST.compare(row.value(), analysis) < 0)
         .filter(row ->
-            !marked.contains(ID + row.value().job())
+            !personallySeenIds.contains(ITEM_ID_PREFIX + row.value().job())
                 || row.value().startedMillis() >= analysis.startedMillis())
         .anyMatch(row -> isShown(caller, row));
   }
@@ -196,14 +205,14 @@ public record UnreviewedAnalyses(
             Optional.ofNullable(TOPICS.get(analysisSummary.standing()))
                 .map(topic ->
                     new Item(
-                        ID + analysis.job(),
+                        ITEM_ID_PREFIX + analysis.job(),
                         topic,
                         analysis.job().toString(),
                         KeyPaths.name(file.path()),
                         Optional.of(new KeyScope(file.bucket(), KeyPaths.parent(file.path()))),
                         Optional.of(analysis.startedMillis()),
                         analyses.isOutdated(analysis.result())
-                            ? OutdatedSummaries.before(analysisSummary.text())
+                            ? OutdatedSummaries.withOutdatedNotice(analysisSummary.text())
                             : analysisSummary.text(),
                         analysisSummary.severity())));
   }
@@ -227,7 +236,7 @@ public record UnreviewedAnalyses(
 
   /// Returns one finding. Fails with `NO_SUCH_RECORD` if it doesn't exist or the caller may not
   /// read it.
-  public Finding get(Caller caller, JobId job, Set<String> marked) {
+  public Finding get(Caller caller, JobId job, Set<String> personallySeenIds) {
     Row<StoredAnalysis> row =
         find(caller, job)
             .orElseThrow(() ->
@@ -239,19 +248,20 @@ public record UnreviewedAnalyses(
     // A review can also be closed by age or by a later analysis, so only the report shows whether
     // the analysis failed.
     Status status = reviewer.review(row).map(AnalysisSummary::standing).orElse(Status.PENDING);
-    boolean direct = mayReadResult(caller, analysis);
+    boolean resultIsReadable = mayReadResult(caller, analysis);
     return new Finding(
-        direct ? analysis.bucket() : analysis.input(0).bucket(),
-        direct ? analysis.path() : analysis.inputs().getFirst().key(),
-        !direct,
+        resultIsReadable ? analysis.bucket() : analysis.input(0).bucket(),
+        resultIsReadable ? analysis.path() : analysis.inputs().getFirst().key(),
+        !resultIsReadable,
         switch (status) {
           case PENDING -> State.RUNNING;
           case QUESTION, FAILED -> State.FAILED;
           case NEEDS_LOOK, NOT_JUDGED, CLOSED -> State.DONE;
         },
         analyses.hasResult(analysis, analysis.result()),
-        Optional.of(ID + job)
-            .filter(id -> TOPICS.containsKey(status) && review.open() && !marked.contains(id)),
+        Optional.of(ITEM_ID_PREFIX + job)
+            .filter(id ->
+                TOPICS.containsKey(status) && review.open() && !personallySeenIds.contains(id)),
         review.seen());
   }
 

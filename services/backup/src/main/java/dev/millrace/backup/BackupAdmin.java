@@ -79,7 +79,7 @@ public final class BackupAdmin {
   private final Audit audit;
   private final MasterKeys keys;
   private final DiskRecords disks;
-  private final Supplier<List<String>> expiring;
+  private final Supplier<List<String>> expiryForecast;
 
   /// @param keepResults this node's `compute.keep-results` setting
   public BackupAdmin(
@@ -92,7 +92,7 @@ public final class BackupAdmin {
       Duration keepResults) {
     this.keys = keys;
     this.disks = new DiskRecords(catalog, clock);
-    this.expiring = () -> ExpiryForecast.of(catalog, clock, ids, keepResults);
+    this.expiryForecast = () -> ExpiryForecast.of(catalog, clock, ids, keepResults);
     this.changes = new Records(catalog);
     this.records = new BackupRecords(catalog);
     this.tasks = new TaskRecords(catalog);
@@ -147,7 +147,7 @@ public final class BackupAdmin {
         target.failure(),
         all.stream().flatMap(it -> it.readBackMillis().stream()).max(Long::compare),
         all.size() > 1 ? all : List.of(),
-        disks.unerased(target.address()),
+        disks.disksWithPendingErasures(target.address()),
         disks.onStoreDisk(target.address()),
         target.errorInfo());
   }
@@ -230,7 +230,7 @@ public final class BackupAdmin {
     var next =
         new BackupSchedule(request.interval(), request.keep().or(() -> records.schedule().keep()));
     changes.change(
-        BackupRecords.SCHEDULE.put(BackupRecords.ONLY, next),
+        BackupRecords.SCHEDULE.put(BackupRecords.SINGLETON_KEY, next),
         audit.entry(
             caller,
             "schedule-backups",
@@ -247,7 +247,7 @@ public final class BackupAdmin {
     return folder;
   }
 
-  private BackupTask get(Caller caller, StartBackupTask request) {
+  private BackupTask startFileRestore(Caller caller, StartBackupTask request) {
     GetFiles files =
         request
             .files()
@@ -272,7 +272,7 @@ public final class BackupAdmin {
 
   private BackupTask start(Caller caller, StartBackupTask request) {
     if (request.action() == BackupAction.GET || request.files().isPresent()) {
-      return get(caller, request);
+      return startFileRestore(caller, request);
     }
     request.keep().ifPresent(SnapshotRetention::parse);
     if (request.readPercent().filter(percent -> percent < 0 || percent > 100).isPresent()) {
@@ -345,7 +345,7 @@ public final class BackupAdmin {
           "store: some files haven't been copied from the backup yet: run 'millrace backup fill' first");
     }
     List<String> notes =
-        new ArrayList<>(expiring.get().stream().map(it -> "expires now: " + it).toList());
+        new ArrayList<>(expiryForecast.get().stream().map(it -> "expires now: " + it).toList());
     if (notes.isEmpty()) {
       notes.add("nothing is due to expire");
     }

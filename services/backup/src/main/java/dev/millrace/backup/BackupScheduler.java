@@ -27,11 +27,11 @@ public final class BackupScheduler {
 
   /// A task is taken over when its record hasn't changed for this many calls of `step`. Counting
   /// calls avoids relying on a clock.
-  static final int SILENT_STEPS = 3;
+  static final int TAKEOVER_AFTER_STEPS = 3;
 
   /// A task is abandoned after this many steps without a change, because no master was able to take
   /// it over.
-  private static final int LAST_STEP = 12;
+  private static final int GIVE_UP_AFTER_STEPS = 12;
 
   /// The time between two attempts to reach a target.
   private static final Duration RETRY_PAUSE = Duration.ofMinutes(55);
@@ -79,7 +79,7 @@ public final class BackupScheduler {
   void step() {
     var running = tasks.running();
     if (running.isPresent()) {
-      watch(running.get());
+      takeOverIfStalled(running.get());
       return;
     }
     var period = records.period();
@@ -90,15 +90,15 @@ public final class BackupScheduler {
     }
   }
 
-  private void watch(Row<BackupRecords.RunningTask> row) {
+  private void takeOverIfStalled(Row<BackupRecords.RunningTask> row) {
     silentSteps = row.revision() == seenRevision ? silentSteps + 1 : 0;
     seenRevision = row.revision();
-    if (silentSteps >= SILENT_STEPS) {
+    if (silentSteps >= TAKEOVER_AFTER_STEPS) {
       try {
         master.start(
             new BackupMaster.Assignment(row.value().task(), Optional.of(row.value().attempt())));
       } catch (MillraceException e) {
-        if (silentSteps >= LAST_STEP) {
+        if (silentSteps >= GIVE_UP_AFTER_STEPS) {
           String why =
               "backup: its node has stopped, and no other can take over: " + e.getMessage();
           tasks.fail(row.value(), ErrorMessage.of(e.reworded(why)), true);

@@ -61,7 +61,7 @@ final class BackupTaskExecutor {
   private static final Duration RECENT = Duration.ofDays(1);
 
   /// The maximum number of snapshots listed in a prune's plan.
-  private static final int NAMED_SNAPSHOTS = 500;
+  private static final int MAX_LISTED_SNAPSHOTS = 500;
 
   private final LocalBackupMaster.Parts parts;
   private final Catalog catalog;
@@ -140,7 +140,7 @@ final class BackupTaskExecutor {
                     records.targets().stream()
                         .anyMatch(it ->
                             it.address().equals(address) && it.owner().equals(marker.owner())))
-                .map(this::known)
+                .map(this::knownSnapshots)
                 .orElse(KnownSnapshots.NONE);
         new Verification(repository, known, progress)
             .afterReading(scratch)
@@ -154,7 +154,7 @@ final class BackupTaskExecutor {
   }
 
   /// Returns the marker of a target that this task is about to write to, after checking its owner.
-  private TargetMarker marker() {
+  private TargetMarker requireOwnMarker() {
     return repository.beginKeyChange(repository.requireOwner(records.target(address).owner()));
   }
 
@@ -163,13 +163,13 @@ final class BackupTaskExecutor {
         new DiskRecords(catalog, parts.store().clock()), address, marker.diskName());
   }
 
-  private KnownSnapshots known(TargetMarker marker) {
+  private KnownSnapshots knownSnapshots(TargetMarker marker) {
     return upgraded ? disk(marker) : KnownSnapshots.NONE;
   }
 
   private BackupReport save() {
-    TargetMarker marker = marker();
-    KnownSnapshots known = known(marker);
+    TargetMarker marker = requireOwnMarker();
+    KnownSnapshots known = knownSnapshots(marker);
     new Verification(repository, known, progress).beforeWriting(scratch);
     long erasures = ErasedList.read(catalog).fingerprint();
     Snapshot snapshot =
@@ -196,7 +196,7 @@ final class BackupTaskExecutor {
     List<String> notes = new ArrayList<>();
     try {
       repository.target().renewLocks().ifPresent(notes::add);
-      Optional<String> waiting = ErasureLog.waiting(repository);
+      Optional<String> waiting = ErasureLog.describeDelayedErasures(repository);
       waiting.ifPresent(notes::add);
       if (parts.format().getAsInt() >= FeatureFormat.RELEASE_05) {
         disk(marker)
@@ -223,9 +223,10 @@ final class BackupTaskExecutor {
   private BackupReport verify(int percent) {
     String owner = records.target(address).owner();
     Optional<TargetMarker> own =
-        repository.marker().filter(it -> it.owner().equals(owner)).map(_ -> marker());
+        repository.marker().filter(it -> it.owner().equals(owner)).map(_ -> requireOwnMarker());
     BackupReport report =
-        new Verification(repository, own.map(this::known).orElse(KnownSnapshots.NONE), progress)
+        new Verification(
+                repository, own.map(this::knownSnapshots).orElse(KnownSnapshots.NONE), progress)
             .run(percent, scratch);
     if (percent == 100 && report.failures().isEmpty()) {
       own.ifPresent(marker -> {
@@ -244,7 +245,7 @@ final class BackupTaskExecutor {
       if (e.code() != ErrorCode.DISK_FULL) {
         throw e;
       }
-      makeRoom(e);
+      pruneFullTarget(e);
       saved = retrying(this::save);
     }
     List<String> failures = new ArrayList<>(saved.failures());
@@ -258,14 +259,14 @@ final class BackupTaskExecutor {
     }
     // Verify the next part of the target regardless, so that a backup or prune that fails every day
     // doesn't stop the search for damage.
-    failures.addAll(readBack());
+    failures.addAll(verifyDueSlices());
     return new BackupReport(
         saved.snapshot(), saved.figures(), saved.notes(), failures.stream().distinct().toList());
   }
 
   /// Frees space on a full target by removing what the retention policy doesn't keep, and nothing
   /// more.
-  private void makeRoom(MillraceException full) {
+  private void pruneFullTarget(MillraceException full) {
     try {
       var _ = prune(scheduledPolicy(true), false);
     } catch (MillraceException e) {
@@ -276,13 +277,13 @@ final class BackupTaskExecutor {
     }
   }
 
-  private List<String> readBack() {
-    TargetMarker marker = marker();
+  private List<String> verifyDueSlices() {
+    TargetMarker marker = requireOwnMarker();
     TargetDisk disk = disk(marker);
     VerificationProgress before = disk.stored().readBack();
     int end = before.dueSlice(now(), records.period().orElse(RECENT));
     List<String> failures =
-        new Verification(repository, known(marker), progress)
+        new Verification(repository, knownSnapshots(marker), progress)
             .readSlices(before.slice(), end, scratch)
             .failures();
     if (failures.isEmpty()) {
@@ -293,7 +294,7 @@ final class BackupTaskExecutor {
 
   private Pruning.Policy scheduledPolicy(boolean full) {
     Clock clock = parts.store().clock();
-    long cleanMillis = disk(marker()).stored().cleanMillis();
+    long cleanMillis = disk(requireOwnMarker()).stored().cleanMillis();
     return new Pruning.Policy(
         (all, damaged) -> {
           Set<String> kept =
@@ -320,17 +321,19 @@ final class BackupTaskExecutor {
   }
 
   private BackupReport prune(Pruning.Policy policy, boolean dryRun) {
-    TargetMarker marker = marker();
+    TargetMarker marker = requireOwnMarker();
     List<String> held = disk(marker).stored().snapshots().held();
     Pruning.Outcome outcome =
-        new Pruning(repository, known(marker), scratch, progress)
+        new Pruning(repository, knownSnapshots(marker), scratch, progress)
             .run(policy.alsoKeeping(held), dryRun);
     List<String> notes = new ArrayList<>(UnrecognizedSnapshots.describe(held).stream().toList());
     if (dryRun) {
       lines("would remove ", outcome.removed()).forEach(notes::add);
       lines("would keep ", outcome.kept()).forEach(notes::add);
     }
-    outcome.cleanMillis().ifPresent(millis -> disk(marker).update(disk -> disk.cleaned(millis)));
+    outcome
+        .cleanMillis()
+        .ifPresent(millis -> disk(marker).update(disk -> disk.withCleanMillis(millis)));
     return new BackupReport(
         Optional.empty(),
         Map.of(
@@ -346,13 +349,13 @@ final class BackupTaskExecutor {
 
   private static Stream<String> lines(String verb, List<SnapshotSummary> snapshots) {
     return snapshots.stream()
-        .limit(NAMED_SNAPSHOTS)
+        .limit(MAX_LISTED_SNAPSHOTS)
         .map(it -> verb + it.id() + " of " + Instant.ofEpochSecond(it.createdMillis() / 1000));
   }
 
   private BackupReport forget(StartBackupTask request) {
     String which = request.forget().orElseThrow();
-    TargetMarker marker = marker();
+    TargetMarker marker = requireOwnMarker();
     TargetDisk disk = disk(marker);
     List<String> ids = List.of(which);
     if (which.equals(StartBackupTask.MISSING)) {
@@ -361,7 +364,7 @@ final class BackupTaskExecutor {
       disk.deleted(ids);
       if (!ids.isEmpty()) {
         // An older copy of the target may contain data that has since been erased.
-        disk.update(it -> it.cleaned(0));
+        disk.update(it -> it.withCleanMillis(0));
       }
     } else {
       boolean held = disk.stored().snapshots().held().contains(which);

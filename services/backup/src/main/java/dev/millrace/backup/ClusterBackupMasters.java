@@ -78,7 +78,7 @@ public final class ClusterBackupMasters implements BackupMaster {
 
   @Override
   public AddedTarget add(BackupMaster.Addition addition) {
-    return first(
+    return callFirstReachable(
         ADD,
         node -> new BackupMaster.Addition(addition.request(), node.equals(view.self())),
         AddedTarget.class);
@@ -86,20 +86,20 @@ public final class ClusterBackupMasters implements BackupMaster {
 
   @Override
   public SnapshotList snapshots(OfTarget target) {
-    return first(SNAPSHOTS, _ -> target, SnapshotList.class);
+    return callFirstReachable(SNAPSHOTS, _ -> target, SnapshotList.class);
   }
 
   @Override
   public SnapshotFolder folder(OfSnapshotFolder request) {
-    return first(FOLDER, _ -> request, SnapshotFolder.class);
+    return callFirstReachable(FOLDER, _ -> request, SnapshotFolder.class);
   }
 
   @Override
   public BackupTask start(BackupMaster.Assignment assignment) {
-    return first(START, _ -> assignment, BackupTask.class);
+    return callFirstReachable(START, _ -> assignment, BackupTask.class);
   }
 
-  private <A> A first(
+  private <A> A callFirstReachable(
       Procedure<Bytes, Bytes> procedure, Function<NodeId, Record> request, Class<A> response) {
     List<MillraceException> failures = new ArrayList<>();
     for (Member master :

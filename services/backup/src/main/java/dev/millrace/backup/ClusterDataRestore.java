@@ -38,15 +38,18 @@ final class ClusterDataRestore {
   BackupReport run(VolumeRestorer restorer, Path scratch) {
     try (BlobIndex index = BlobIndex.load(repository, scratch, progress::check)) {
       var chunks = new ChunkRestore(index, store.catalog(), store.chunks(), progress);
-      Optional<String> lacking =
+      Optional<String> missingDataMessage =
           chunks.run(
               restored.nextVolume().orElse(Long.MAX_VALUE),
               restored.lastVolume(),
               restorer,
               volume -> finish(volume, chunks.missing()));
-      note(Optional.empty(), Optional.empty());
+      saveProgress(Optional.empty(), Optional.empty());
       return new BackupReport(
-          Optional.of(restored.snapshot()), Map.of(), List.of(), lacking.stream().toList());
+          Optional.of(restored.snapshot()),
+          Map.of(),
+          List.of(),
+          missingDataMessage.stream().toList());
     } catch (MillraceException e) {
       throw e.code() != ErrorCode.VOLUME_FULL
           ? e
@@ -65,7 +68,7 @@ final class ClusterDataRestore {
     if (missing > missingBefore
         && unreadable.isPresent()
         && !restored.unreadVolume().equals(Optional.of(volume))) {
-      note(Optional.of(volume), Optional.of(volume));
+      saveProgress(Optional.of(volume), Optional.of(volume));
       throw repository
           .target()
           .failure(
@@ -74,10 +77,10 @@ final class ClusterDataRestore {
                   + " can't be read: check the disk or network share, and run 'millrace backup fill' again. It then continues without what it still can't read");
     }
     missingBefore = missing;
-    note(Optional.of(volume + 1), Optional.empty());
+    saveProgress(Optional.of(volume + 1), Optional.empty());
   }
 
-  private void note(Optional<Long> nextVolume, Optional<Long> unreadVolume) {
+  private void saveProgress(Optional<Long> nextVolume, Optional<Long> unreadVolume) {
     progress.requireSoleWriter();
     new Records(store.catalog())
         .change(

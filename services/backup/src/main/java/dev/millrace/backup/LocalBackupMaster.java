@@ -174,7 +174,7 @@ public final class LocalBackupMaster implements BackupMaster, AutoCloseable {
   }
 
   private synchronized BackupTask start(
-      BackupMaster.Assignment assignment, Repository repository, Runnable ownerCheck) {
+      BackupMaster.Assignment assignment, Repository repository, Runnable requireStillOwner) {
     if (closed) {
       throw new MillraceException(ErrorCode.UNAVAILABLE, "node: it is stopping: try again");
     }
@@ -186,7 +186,7 @@ public final class LocalBackupMaster implements BackupMaster, AutoCloseable {
         other ->
             assignment.replaces().equals(Optional.of(other.attempt()))
                 || (idle && other.node().equals(node)));
-    var attempt = new TaskAttempt(claim, tasks, ownerCheck);
+    var attempt = new TaskAttempt(claim, tasks, requireStillOwner);
     current = attempt;
     var executor =
         new BackupTaskExecutor(parts, repository, scratch().resolve(claim.attempt()), attempt);

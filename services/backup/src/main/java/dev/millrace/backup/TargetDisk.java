@@ -52,7 +52,7 @@ final class TargetDisk implements KnownSnapshots {
 
   @Override
   public void unsettle(List<String> ids) {
-    update(disk -> disk.with(disk.snapshots().unsettling(ids), disk.lastGoodMillis()));
+    update(disk -> disk.with(disk.snapshots().withUnsettled(ids), disk.lastGoodMillis()));
   }
 
   @Override
@@ -70,7 +70,7 @@ final class TargetDisk implements KnownSnapshots {
     update(disk ->
         disk.with(
             disk.snapshots()
-                .finding(
+                .afterInspection(
                     ids(states, _ -> true),
                     ids(states, it -> it.summary().isPresent()),
                     ids(states, SnapshotState::damaged)),

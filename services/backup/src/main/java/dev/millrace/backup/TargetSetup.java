@@ -48,7 +48,7 @@ final class TargetSetup {
 
   private static final int MAX_TARGETS = 32;
   private static final int MAX_DISKS = 16;
-  private static final int NAMED_FILES = 10;
+  private static final int MAX_LISTED_FILES = 10;
   private static final Pattern DISK_NAME = Pattern.compile("[\\p{L}\\p{N}][\\p{L}\\p{N}._-]{0,39}");
 
   private final SnapshotWriter.Source store;
@@ -162,20 +162,24 @@ final class TargetSetup {
           "it has a disk '%s' or %s disks already: choose another name, and see 'millrace backup status'"
               .formatted(name, MAX_DISKS));
     }
-    copied.ifPresent(marker -> separate(repository, marker));
+    copied.ifPresent(marker -> detachCopiedDisk(repository, marker));
     List<String> earlierKeys = copied.map(TargetMarker::earlierKeys).orElse(List.of());
     repository.claim(new TargetMarker(known.owner(), disk, earlierKeys));
     long cleanMillis = copied.isPresent() ? 0 : store.clock().currentMillis();
     disks.update(
         known.address(),
         name,
-        it -> parts.withPlacement(it).cleaned(cleanMillis).withEarlierKey(!earlierKeys.isEmpty()));
+        it ->
+            parts
+                .withPlacement(it)
+                .withCleanMillis(cleanMillis)
+                .withEarlierKey(!earlierKeys.isEmpty()));
   }
 
   /// Handles a new disk that is a copy of a registered one, by removing the copy's snapshots from
   /// the original disk's record. If the new disk has every snapshot expected on the original, it is
   /// the original itself, and is rejected.
-  private void separate(Repository copy, TargetMarker marker) {
+  private void detachCopiedDisk(Repository copy, TargetMarker marker) {
     String address = copy.target().address();
     List<String> ids = copy.snapshots().ids();
     if (ids.containsAll(disks.get(address, marker.diskName()).snapshots().expected())) {
@@ -192,7 +196,7 @@ final class TargetSetup {
         disk -> {
           SnapshotIds left = disk.snapshots().without(ids);
           return disk.with(
-              left.finding(left.expected(), List.of(), List.of()), disk.lastGoodMillis());
+              left.afterInspection(left.expected(), List.of(), List.of()), disk.lastGoodMillis());
         });
   }
 
@@ -239,7 +243,11 @@ final class TargetSetup {
     others.remove(disk);
     List<String> held = new UnrecognizedSnapshots(store, given).find(repository, found);
     Optional<Long> lastGood = TargetDisk.lastGood(repository.snapshots().list().snapshots(), held);
-    others.add(parts.withPlacement(disk).cleaned(0).with(disk.snapshots().holding(held), lastGood));
+    others.add(
+        parts
+            .withPlacement(disk)
+            .withCleanMillis(0)
+            .with(disk.snapshots().withHeld(held), lastGood));
     repository.claim(marker);
     register(secrets, marker, others);
     return held;
@@ -270,7 +278,7 @@ final class TargetSetup {
   /// Fails if the target records the erasure of files that this store has. That can happen if the
   /// store was restored from another target.
   private void requireNoErasedFiles(Repository repository) {
-    ErasedList foreign =
+    ErasedList unknownErasures =
         ErasureLog.find(repository)
             .orElse(ErasedList.EMPTY)
             .since(ErasedList.read(store.catalog()));
@@ -278,7 +286,7 @@ final class TargetSetup {
       throw repository.unreadable(ErasureLog.FILE);
     }
     List<String> names =
-        RestoredErasures.covered(store.catalog(), foreign, store.keys(), store.clock());
+        RestoredErasures.covered(store.catalog(), unknownErasures, store.keys(), store.clock());
     if (!names.isEmpty()) {
       throw repository
           .target()
@@ -288,8 +296,9 @@ final class TargetSetup {
                   .formatted(
                       names.size(),
                       Text.printable(
-                          String.join(", ", names.subList(0, Math.min(NAMED_FILES, names.size())))),
-                      names.size() > NAMED_FILES ? ", …" : ""));
+                          String.join(
+                              ", ", names.subList(0, Math.min(MAX_LISTED_FILES, names.size())))),
+                      names.size() > MAX_LISTED_FILES ? ", …" : ""));
     }
   }
 

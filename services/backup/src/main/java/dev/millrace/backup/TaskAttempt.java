@@ -63,12 +63,13 @@ final class TaskAttempt implements TaskProgress {
             Outcome outcome = outcome(work);
             if (!stopped) {
               StartBackupTask request = claim.task().request();
-              boolean blameTarget = !request.dryRun().orElse(false) && request.forget().isEmpty();
+              boolean recordOnTarget =
+                  !request.dryRun().orElse(false) && request.forget().isEmpty();
               outcome
                   .error()
                   .ifPresentOrElse(
-                      why -> tasks.fail(claim, why, blameTarget),
-                      () -> tasks.end(claim, outcome.report(), blameTarget));
+                      why -> tasks.fail(claim, why, recordOnTarget),
+                      () -> tasks.end(claim, outcome.report(), recordOnTarget));
               LOG.info(
                   "event=backup-task-ended task={} failures={}",
                   claim.task().id(),
@@ -131,7 +132,7 @@ final class TaskAttempt implements TaskProgress {
   }
 
   @Override
-  public void at(long doneBytes, long totalBytes) {
+  public void report(long doneBytes, long totalBytes) {
     done.lazySet(doneBytes);
     total.lazySet(totalBytes);
     check();

@@ -27,7 +27,7 @@ import java.util.function.Predicate;
 /// record. Thread-safe.
 final class TaskRecords {
 
-  private static final int KEPT_ENDED = 10;
+  private static final int MAX_FINISHED_TASKS = 10;
 
   /// Describes a task that ran to its end, but found missing, damaged or unreadable data.
   private static final Optional<ErrorInfo> FINDINGS =
@@ -44,7 +44,7 @@ final class TaskRecords {
   }
 
   Optional<Row<RunningTask>> running() {
-    return records.get(BackupRecords.RUNNING, BackupRecords.ONLY);
+    return records.get(BackupRecords.RUNNING, BackupRecords.SINGLETON_KEY);
   }
 
   /// Returns the running task, or else the most recently finished one.
@@ -98,13 +98,13 @@ final class TaskRecords {
 
   /// Records a task as the running one.
   ///
-  /// @param dead tests whether the currently recorded task may be replaced
+  /// @param isAbandoned tests whether the currently recorded task may be replaced
   /// @throws MillraceException `RECORD_EXISTS` if another task is running
-  void claim(RunningTask claim, Predicate<RunningTask> dead) {
+  void claim(RunningTask claim, Predicate<RunningTask> isAbandoned) {
     String id = claim.task().id();
     Records.retry(() -> {
       Optional<Row<RunningTask>> other = running();
-      if (other.filter(row -> !dead.test(row.value())).isPresent()
+      if (other.filter(row -> !isAbandoned.test(row.value())).isPresent()
           || records.get(BackupRecords.ENDED, id).isPresent()) {
         throw new MillraceException(
             ErrorCode.RECORD_EXISTS,
@@ -113,7 +113,7 @@ final class TaskRecords {
       records.change(
           other
               .map(row -> BackupRecords.RUNNING.replace(row, claim))
-              .orElseGet(() -> BackupRecords.RUNNING.create(BackupRecords.ONLY, claim)),
+              .orElseGet(() -> BackupRecords.RUNNING.create(BackupRecords.SINGLETON_KEY, claim)),
           createsSnapshot(claim.task().request())
               ? BackupRecords.HOLD.put(GarbageHold.KEY, new BackupRecords.Hold(id))
               : BackupRecords.HOLD.delete(GarbageHold.KEY));
@@ -140,28 +140,29 @@ final class TaskRecords {
 
   /// Marks a task as finished, provided that this attempt still owns it.
   ///
-  /// @param blameTarget whether to record a failure against the target, so that `health` shows it
-  void end(RunningTask attempt, BackupReport report, boolean blameTarget) {
-    end(attempt, report, blameTarget, FINDINGS);
+  /// @param recordOnTarget whether to record a failure against the target, so that `health` shows
+  ///   it
+  void end(RunningTask attempt, BackupReport report, boolean recordOnTarget) {
+    end(attempt, report, recordOnTarget, FINDINGS);
   }
 
   /// Like [#end], for a task that an error has stopped.
-  void fail(RunningTask attempt, ErrorMessage why, boolean blameTarget) {
-    end(attempt, BackupReport.failed(why.text()), blameTarget, why.info());
+  void fail(RunningTask attempt, ErrorMessage why, boolean recordOnTarget) {
+    end(attempt, BackupReport.failed(why.text()), recordOnTarget, why.info());
   }
 
   private void end(
-      RunningTask attempt, BackupReport report, boolean blameTarget, Optional<ErrorInfo> info) {
-    Records.retry(
-        () -> of(attempt).ifPresent(row -> records.change(ending(row, report, blameTarget, info))));
+      RunningTask attempt, BackupReport report, boolean recordOnTarget, Optional<ErrorInfo> info) {
+    Records.retry(() ->
+        of(attempt).ifPresent(row -> records.change(ending(row, report, recordOnTarget, info))));
   }
 
   private List<RecordChange> ending(
-      Row<RunningTask> row, BackupReport report, boolean blameTarget, Optional<ErrorInfo> info) {
+      Row<RunningTask> row, BackupReport report, boolean recordOnTarget, Optional<ErrorInfo> info) {
     BackupTask task = row.value().task();
     List<RecordChange> changes = new ArrayList<>();
     records.all(BackupRecords.ENDED, "").reversed().stream()
-        .skip(KEPT_ENDED - 1)
+        .skip(MAX_FINISHED_TASKS - 1)
         .forEach(old -> changes.add(BackupRecords.ENDED.delete(old.key())));
     changes.add(BackupRecords.RUNNING.delete(row));
     changes.add(BackupRecords.HOLD.delete(GarbageHold.KEY));
@@ -176,7 +177,7 @@ final class TaskRecords {
                 Optional.of(report))));
     // Don't count a failed file restore against the target, because the cause may simply be that
     // the destination already exists.
-    if (blameTarget
+    if (recordOnTarget
         && task.request().action() != BackupAction.GET
         && !report.failures().isEmpty()) {
       ErrorMessage why = records.storable(new ErrorMessage(report.failures().getFirst(), info));

@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 /// contain files that this store lacks.
 record UnrecognizedSnapshots(SnapshotWriter.Source store, TargetSecrets target) {
 
-  private static final int MAX_NAMED = 10;
+  private static final int MAX_LISTED_IDS = 10;
 
   /// Returns the ids of the held snapshots, oldest first.
   ///
@@ -87,8 +87,8 @@ record UnrecognizedSnapshots(SnapshotWriter.Source store, TargetSecrets target) 
             "snapshots that another store may have written are kept until you forget each by name (%s: %s%s). They may have files that this store lacks: run 'millrace backup get TARGET BUCKET/ --snapshot ID -o mr://BUCKET/ --dry-run' to list them"
                 .formatted(
                     ids.size(),
-                    ids.size() > MAX_NAMED ? "…, " : "",
+                    ids.size() > MAX_LISTED_IDS ? "…, " : "",
                     String.join(
-                        ", ", ids.subList(Math.max(0, ids.size() - MAX_NAMED), ids.size()))));
+                        ", ", ids.subList(Math.max(0, ids.size() - MAX_LISTED_IDS), ids.size()))));
   }
 }

@@ -104,7 +104,8 @@ final class BackupSchedulerTest {
         .change(
             BackupRecords.TARGETS.put("/usb", target),
             BackupRecords.SCHEDULE.put(
-                BackupRecords.ONLY, new BackupSchedule(BackupInterval.DAILY, Optional.of("7d"))));
+                BackupRecords.SINGLETON_KEY,
+                new BackupSchedule(BackupInterval.DAILY, Optional.of("7d"))));
   }
 
   private void succeed() {
@@ -152,7 +153,7 @@ final class BackupSchedulerTest {
       assertThat(tasks.renew(started.getFirst(), step, 0)).isTrue();
       scheduler.step();
     }
-    IntStream.range(0, BackupScheduler.SILENT_STEPS).forEach(_ -> scheduler.step());
+    IntStream.range(0, BackupScheduler.TAKEOVER_AFTER_STEPS).forEach(_ -> scheduler.step());
     assertThat(started).hasSize(2);
     assertThat(tasks.renew(started.getFirst(), 0, 0)).isFalse();
     assertThat(held(false)).containsAll(GARBAGE);

@@ -74,7 +74,7 @@ final class SavedStore implements AutoCloseable {
         public void check() {}
 
         @Override
-        public void at(long doneBytes, long totalBytes) {}
+        public void report(long doneBytes, long totalBytes) {}
       };
 
   final SettableClock clock =

@@ -19,23 +19,23 @@ import java.util.Set;
 /// record the producing job itself. This class follows chains of complete copies of any length, and
 /// stores nothing for copies of uploads. Not thread-safe.
 final class CopyOrigins {
-  private final Map<VersionId, Source> byCopy = new HashMap<>();
-  private final Map<StoredDataId, Source> byBytes = new HashMap<>();
-  private final Set<VersionId> copied = new HashSet<>();
+  private final Map<VersionId, Source> resultByCopy = new HashMap<>();
+  private final Map<StoredDataId, Source> resultByStoredBytes = new HashMap<>();
+  private final Set<VersionId> copiedResultIds = new HashSet<>();
 
   /// The copied results that still exist. Unlike older copy records, an existing version says which
   /// of the job's inputs it was made from (`Source.mark`).
-  private final Map<VersionId, Source> existing = new HashMap<>();
+  private final Map<VersionId, Source> existingResults = new HashMap<>();
 
   /// The contents of the copies that may come from a result, or from parts of files.
-  private final Set<ContentTag> derived = new HashSet<>();
+  private final Set<ContentTag> possiblyDerivedContents = new HashSet<>();
 
   CopyOrigins(Catalog catalog) {
     int known;
     do {
       known = size();
       CatalogQuery.ListRecords.all(catalog::query, SourceRecords.OF_COPY, "")
-          .forEach(record -> follow(SourceRecords.decode(record.value())));
+          .forEach(record -> followCopyRecord(SourceRecords.decode(record.value())));
       if (size() > known) {
         VersionScan.all(catalog).map(Source::of).forEach(this::examine);
       }
@@ -43,10 +43,10 @@ final class CopyOrigins {
   }
 
   private int size() {
-    return byCopy.size() + byBytes.size() + derived.size();
+    return resultByCopy.size() + resultByStoredBytes.size() + possiblyDerivedContents.size();
   }
 
-  private void follow(List<Source> row) {
+  private void followCopyRecord(List<Source> row) {
     Source copy = row.getFirst();
     Source source = row.getLast();
     if (copy.producer().isPresent() || source.isLocal()) {
@@ -54,7 +54,7 @@ final class CopyOrigins {
     }
     boolean whole = CopyTrace.isWhole(copy, source);
     if (!whole || source.producer().isPresent() || mayBeDerived(source.content())) {
-      derived.add(copy.content());
+      possiblyDerivedContents.add(copy.content());
     }
     if (whole) {
       result(source).ifPresent(result -> add(copy, result));
@@ -62,17 +62,17 @@ final class CopyOrigins {
   }
 
   private void examine(Source version) {
-    if (copied.contains(version.version())) {
-      existing.put(version.version(), version);
+    if (copiedResultIds.contains(version.version())) {
+      existingResults.put(version.version(), version);
     } else if (version.producer().isEmpty()) {
       result(version).ifPresent(result -> add(version, result));
     }
   }
 
   private void add(Source copy, Source result) {
-    copied.add(result.version());
-    byCopy.put(copy.version(), result);
-    StoredDataId.of(copy).ifPresent(dataId -> byBytes.put(dataId, result));
+    copiedResultIds.add(result.version());
+    resultByCopy.put(copy.version(), result);
+    StoredDataId.of(copy).ifPresent(dataId -> resultByStoredBytes.put(dataId, result));
   }
 
   /// Returns the version itself if it is a job result, or else the result of which it is a complete
@@ -80,26 +80,26 @@ final class CopyOrigins {
   Optional<Source> result(Source version) {
     return Optional.of(version)
         .filter(it -> it.producer().isPresent())
-        .or(() -> Optional.ofNullable(byCopy.get(version.version())))
-        .or(() -> StoredDataId.of(version).map(byBytes::get))
-        .map(it -> existing.getOrDefault(it.version(), it));
+        .or(() -> Optional.ofNullable(resultByCopy.get(version.version())))
+        .or(() -> StoredDataId.of(version).map(resultByStoredBytes::get))
+        .map(it -> existingResults.getOrDefault(it.version(), it));
   }
 
   /// Returns the job that produced a version or the version's original.
   Optional<JobId> producer(TracedVersion version) {
     return version
         .producer()
-        .or(() -> Optional.ofNullable(byCopy.get(version.id())).flatMap(Source::producer));
+        .or(() -> Optional.ofNullable(resultByCopy.get(version.id())).flatMap(Source::producer));
   }
 
   /// Returns whether a copied result still exists.
   boolean exists(Source result) {
-    return existing.containsKey(result.version());
+    return existingResults.containsKey(result.version());
   }
 
   /// Returns whether an apparent upload with this content may really be a copy whose chain has a
   /// missing link.
   boolean mayBeDerived(ContentTag content) {
-    return derived.contains(content);
+    return possiblyDerivedContents.contains(content);
   }
 }

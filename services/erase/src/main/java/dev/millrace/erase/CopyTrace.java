@@ -21,9 +21,9 @@ record CopyTrace(TraceResults results, DerivationClassifier classifier) {
 
   /// Traces the copy that one source record describes.
   void follow(Bytes value) {
-    List<Source> row = SourceRecords.decode(value);
-    Source copy = row.getFirst();
-    List<Source> sources = row.subList(1, row.size());
+    List<Source> copyAndSources = SourceRecords.decode(value);
+    Source copy = copyAndSources.getFirst();
+    List<Source> sources = copyAndSources.subList(1, copyAndSources.size());
     Source first = sources.getFirst();
     if (first.isLocal()) {
       // The sources are local files, so the copy is the archive of a folder sent with `--ship`. Its
@@ -34,7 +34,7 @@ record CopyTrace(TraceResults results, DerivationClassifier classifier) {
           .ifPresent(it ->
               results.expect(
                   copy.version(),
-                  it.atBest(DerivationDistance.MIXED)
+                  it.noCloserThan(DerivationDistance.MIXED)
                       .because("a shipped folder with the bytes of " + it.reason())));
       return;
     }
@@ -53,9 +53,9 @@ record CopyTrace(TraceResults results, DerivationClassifier classifier) {
     // erased, so must its source. The exception is a source that is a job result, which is
     // classified by its inputs: a copy that is only POSSIBLE doesn't implicate it.
     if (isWhole(copy, first) && !results.isSpared(copy.version())) {
-      boolean upload = classifier.origins().result(first).isEmpty();
+      boolean sourceIsUpload = classifier.origins().result(first).isEmpty();
       Derivation.closest(results.named(copy.version()), results.sharing(copy))
-          .filter(it -> upload || it.group().within(DerivationDistance.MIXED))
+          .filter(it -> sourceIsUpload || it.group().within(DerivationDistance.MIXED))
           .ifPresent(
               it -> results.expect(first, it.because("a copy or another name of " + it.reason())));
     }

@@ -12,7 +12,7 @@ record Derivation(DerivationDistance group, String reason) {
   }
 
   /// Returns this derivation, weakened if necessary so that it is no closer than `limit`.
-  Derivation atBest(DerivationDistance limit) {
+  Derivation noCloserThan(DerivationDistance limit) {
     return group.within(limit) ? new Derivation(limit, reason) : this;
   }
 
@@ -47,7 +47,7 @@ record Derivation(DerivationDistance group, String reason) {
             allOwn || sources.size() == 1
                 ? closest
                 : closest
-                    .atBest(DerivationDistance.MIXED)
+                    .noCloserThan(DerivationDistance.MIXED)
                     .because(closest.reason + " and other files"));
   }
 }

@@ -47,16 +47,16 @@ record DerivationClassifier(
   /// Returns the derivation of a local file, with the name of the equal version as the reason.
   /// Equal content is sufficient here, because the original is outside the store.
   Optional<Derivation> asLocal(Source file) {
-    return asLocal(identicalContent.as(file.content()));
+    return asLocal(identicalContent.findMatch(file.content()));
   }
 
-  Optional<Derivation> asLocal(Optional<TracedVersion> equal) {
-    return equal.filter(this::isDistinctive).map(other -> other.derivationTo(""));
+  Optional<Derivation> asLocal(Optional<TracedVersion> withSameContent) {
+    return withSameContent.filter(this::isDistinctive).map(other -> other.derivationTo(""));
   }
 
   /// Returns the reason to suspect that an existing version belongs to the erased files.
   Optional<Derivation> suspected(StoredVersion version) {
-    return suspected(Source.of(version), identicalContent.as(version), true);
+    return suspected(Source.of(version), identicalContent.findMatch(version), true);
   }
 
   /// Returns the reason to suspect that a source version belonged to the erased files. Nobody can
@@ -65,26 +65,27 @@ record DerivationClassifier(
   Optional<Derivation> suspected(Source source) {
     return results.isSpared(source.version()) || source.content().sizeBytes() == 0
         ? Optional.empty()
-        : suspected(source, identicalContent.as(source.content()), false)
-            .map(it -> it.atBest(DerivationDistance.UNTRACED));
+        : suspected(source, identicalContent.findMatch(source.content()), false)
+            .map(it -> it.noCloserThan(DerivationDistance.UNTRACED));
   }
 
   private Optional<Derivation> suspected(
-      Source version, Optional<TracedVersion> equal, boolean exists) {
+      Source version, Optional<TracedVersion> withSameContent, boolean exists) {
     Optional<Source> result = origins.result(version);
     if (result.isPresent()) {
-      return ofResult(
+      return suspectedResult(
           result.get(),
-          equal,
+          withSameContent,
           origins.exists(result.get()) || (exists && version.producer().isPresent()));
     }
     boolean derived = origins.mayBeDerived(version.content());
     return Derivation.closest(
-            equal
+            withSameContent
                 .filter(other -> derived || isDistinctive(other))
                 .map(DerivationClassifier::equalTo),
             results.ofGoneContent(version.content()))
-        .map(it -> it.atBest(derived ? DerivationDistance.UNTRACED : DerivationDistance.POSSIBLE));
+        .map(it ->
+            it.noCloserThan(derived ? DerivationDistance.UNTRACED : DerivationDistance.POSSIBLE));
   }
 
   /// Returns the grounds for suspecting a job result, which is normally classified by its own
@@ -92,40 +93,40 @@ record DerivationClassifier(
   /// input. It is UNTRACED (reported but not destroyed) if it is unknown which of the job's outputs
   /// it is, or if a traced upload may have been a downloaded copy of it.
   ///
-  /// @param equal a traced version with the same content, if there is one
-  private Optional<Derivation> ofResult(
-      Source result, Optional<TracedVersion> equal, boolean exists) {
+  /// @param withSameContent a traced version with the same content, if there is one
+  private Optional<Derivation> suspectedResult(
+      Source result, Optional<TracedVersion> withSameContent, boolean exists) {
     JobId job = result.producer().orElseThrow();
     boolean original =
         exists && JobVersions.isDerived(JobVersions.resultVersionId(job), result.version());
-    boolean marked = result.mark().isPresent();
+    boolean hasInputMark = result.mark().isPresent();
     Optional<Derivation> sameOutput =
         Derivation.closest(
             original
                 ? Optional.empty()
                 : results.sameOutput(result).map(DerivationClassifier::equalTo),
-            marked ? results.ofGoneResult(result) : Optional.empty());
+            hasInputMark ? results.ofGoneResult(result) : Optional.empty());
     Optional<Derivation> doubt =
         Derivation.closest(
-            equal
+            withSameContent
                 .filter(other ->
                     origins
                         .producer(other)
-                        .map(producer -> producer.equals(job) && !marked && !original)
+                        .map(producer -> producer.equals(job) && !hasInputMark && !original)
                         .orElse(
                             results.has(other.id())
                                 && other.lead().group().within(DerivationDistance.MIXED)))
                 .map(DerivationClassifier::equalTo),
             results.ofGoneResult(result.beforeFormat11()),
-            marked || exists
+            hasInputMark || exists
                 ? Optional.empty()
                 : results
                     .job(job)
                     .map(TracedJob::closest)
                     .map(it -> it.because("an unknown output of a job that read " + it.reason())));
     return Derivation.closest(
-        sameOutput.map(it -> it.atBest(DerivationDistance.POSSIBLE)),
-        doubt.map(it -> it.atBest(DerivationDistance.UNTRACED)));
+        sameOutput.map(it -> it.noCloserThan(DerivationDistance.POSSIBLE)),
+        doubt.map(it -> it.noCloserThan(DerivationDistance.UNTRACED)));
   }
 
   private boolean isDistinctive(TracedVersion version) {

@@ -19,11 +19,11 @@ enum DerivationDistance {
   }
 
   boolean within(Group limit) {
-    return this != UNTRACED && listed().within(limit);
+    return this != UNTRACED && toGroup().within(limit);
   }
 
   /// Returns the group under which items are listed. [#UNTRACED] has none.
-  Group listed() {
+  Group toGroup() {
     return Group.valueOf(name());
   }
 }

@@ -53,21 +53,21 @@ record ErasePlan(
       TraceResults results,
       Group upTo,
       long nowMillis) {
-    Map<Boolean, List<TracedVersion>> byWanted =
+    Map<Boolean, List<TracedVersion>> byIsRequested =
         results.existing().stream()
             .collect(Collectors.partitioningBy(it -> it.lead().group().within(upTo)));
-    List<TracedVersion> wanted = byWanted.getOrDefault(true, List.of());
+    List<TracedVersion> requested = byIsRequested.getOrDefault(true, List.of());
     Predicate<TracedVersion> isLocked = it -> results.lockOf(it).holds(nowMillis, false);
     List<FileAnalysis> analyses =
         new FileAnalyses(catalog)
             .all()
-            .filter(one -> {
-              long millis = startMillis(catalog, one, nowMillis);
-              return isNamed(catalog, erasureScope, one.result(), millis)
+            .filter(analysis -> {
+              long millis = startMillis(catalog, analysis, nowMillis);
+              return isNamed(catalog, erasureScope, analysis.result(), millis)
                   || results
-                      .job(one.job())
+                      .job(analysis.job())
                       .map(job -> job.whole().group().within(upTo))
-                      .orElseGet(() -> isNamed(catalog, erasureScope, one.mainFile(), millis));
+                      .orElseGet(() -> isNamed(catalog, erasureScope, analysis.mainFile(), millis));
             })
             .toList();
     Stream<FileLink> byName =
@@ -75,12 +75,12 @@ record ErasePlan(
             .within(named).stream()
                 .filter(link -> erasureScope.names(link.scope(), link.createdMillis()));
     return new ErasePlan(
-        wanted.stream().filter(isLocked.negate()).toList(),
-        wanted.stream().filter(isLocked).toList(),
-        byWanted.getOrDefault(false, List.of()),
+        requested.stream().filter(isLocked.negate()).toList(),
+        requested.stream().filter(isLocked).toList(),
+        byIsRequested.getOrDefault(false, List.of()),
         results.jobs().stream().filter(job -> job.closest().group().within(upTo)).toList(),
         analyses,
-        Stream.concat(byName, linksTo(catalog, wanted)).distinct().toList(),
+        Stream.concat(byName, linksTo(catalog, requested)).distinct().toList(),
         results.existing().stream()
             .filter(it -> !it.bucket().system() && !it.name().folder())
             .filter(it ->
@@ -163,12 +163,16 @@ record ErasePlan(
                 job.id().toString(),
                 Optional.empty(),
                 0,
-                job.closest().group().listed(),
+                job.closest().group().toGroup(),
                 "it read "
                     + job.closest().reason()
                     + ", so it is stopped and its messages are deleted")));
-    analyses.forEach(one ->
-        items.add(item("analysis", one.result().toString(), "the analysis of " + one.mainFile())));
+    analyses.forEach(analysis ->
+        items.add(
+            item(
+                "analysis",
+                analysis.result().toString(),
+                "the analysis of " + analysis.mainFile())));
     links.forEach(link -> items.add(item("link", link.id(), "a link to " + link.scope())));
     return items;
   }
@@ -183,7 +187,7 @@ record ErasePlan(
         version.name().toString(),
         Optional.of(version.id()),
         version.content().sizeBytes(),
-        version.lead().group().listed(),
+        version.lead().group().toGroup(),
         version.lead().reason(),
         liveElsewhere.contains(version.id()));
   }

@@ -31,16 +31,17 @@ import java.util.stream.Stream;
 /// its jobs. Every step is an idempotent catalog change. Thread-safe.
 record ErasePlanExecutor(Catalog catalog, IdSource ids) {
   /// The number of concurrent changes. Concurrent changes share one catalog commit.
-  private static final int AT_ONCE = 32;
+  private static final int MAX_CONCURRENT_CHANGES = 32;
 
   /// Executes the plan. Links and jobs come first, so that the data can't spread any further.
   void run(ErasePlan plan) {
     var links = new FileLinks(catalog);
     plan.links().forEach(link -> links.revoke(link.id()));
     links.forgetSenders(plan.versions().stream().map(TracedVersion::ref));
-    each(plan.jobs().stream(), job -> catalog.execute(new CatalogCommand.RedactJob(job.id())));
+    forEachConcurrently(
+        plan.jobs().stream(), job -> catalog.execute(new CatalogCommand.RedactJob(job.id())));
     plan.analyses().forEach(one -> new FileAnalyses(catalog).forget(one.result(), one.job()));
-    each(
+    forEachConcurrently(
         plan.versions().stream()
             .collect(Collectors.groupingBy(TracedVersion::name))
             .values()
@@ -55,17 +56,17 @@ record ErasePlanExecutor(Catalog catalog, IdSource ids) {
     Set<VersionId> versions = toDestroy.stream().map(TracedVersion::id).collect(Collectors.toSet());
     List<Listed> history = new UncheckedVersionLookup(catalog).history(bucket, key);
     List<Listed> staying = history.stream().filter(it -> !versions.contains(it.version())).toList();
-    if (wouldSurface(bucket, staying)) {
+    if (wouldExposeOlderVersion(bucket, staying)) {
       var marker =
           new CatalogCommand.AddDeleteMarker(bucket, key, new VersionId(ids.timeOrdered()));
-      unlessOvertaken(
+      executeIgnoringConflicts(
           new CatalogCommand.IfCurrent<>(
               bucket, key, Optional.of(history.getFirst().version()), marker));
     }
     history.reversed().stream()
         .filter(it -> versions.contains(it.version()))
-        .forEach(
-            it -> unlessOvertaken(new CatalogCommand.DestroyVersion(bucket, key, it.version())));
+        .forEach(it ->
+            executeIgnoringConflicts(new CatalogCommand.DestroyVersion(bucket, key, it.version())));
     if (!staying.isEmpty()) {
       removeLoneMarkers(bucket, key);
     }
@@ -76,7 +77,7 @@ record ErasePlanExecutor(Catalog catalog, IdSource ids) {
   /// it does in some buckets, and that version must stay.
   ///
   /// @param staying the key's versions that aren't being destroyed, newest first
-  private boolean wouldSurface(BucketName bucket, List<Listed> staying) {
+  private boolean wouldExposeOlderVersion(BucketName bucket, List<Listed> staying) {
     return !staying.isEmpty()
         && !staying.getFirst().current()
         && !staying.getFirst().deleteMarker()
@@ -86,7 +87,7 @@ record ErasePlanExecutor(Catalog catalog, IdSource ids) {
 
   /// Removes the keys in a scope that have only delete markers left.
   void removeLoneMarkers(KeyScope scope) {
-    each(
+    forEachConcurrently(
         new UncheckedVersionLookup(catalog)
             .list(scope, true, Optional.empty())
             .filter(it -> it.current() && it.deleteMarker()),
@@ -97,7 +98,8 @@ record ErasePlanExecutor(Catalog catalog, IdSource ids) {
     List<Listed> history = new UncheckedVersionLookup(catalog).history(bucket, key);
     if (history.stream().allMatch(Listed::deleteMarker)) {
       history.forEach(marker ->
-          unlessOvertaken(new CatalogCommand.DestroyVersion(bucket, key, marker.version())));
+          executeIgnoringConflicts(
+              new CatalogCommand.DestroyVersion(bucket, key, marker.version())));
     }
   }
 
@@ -113,23 +115,23 @@ record ErasePlanExecutor(Catalog catalog, IdSource ids) {
             .sorted(Comparator.reverseOrder())
             .toList()) {
       if (catalog.query(new CatalogQuery.JobsInUse(List.of(id))).isEmpty()) {
-        unlessOvertaken(new CatalogCommand.ForgetJob(id));
+        executeIgnoringConflicts(new CatalogCommand.ForgetJob(id));
       }
     }
   }
 
   /// Executes a command, ignoring failures caused by a concurrent change or an object lock. The
   /// erasure searches again afterwards, and then sees what happened to the item.
-  private void unlessOvertaken(CatalogCommand<?> command) {
+  private void executeIgnoringConflicts(CatalogCommand<?> command) {
     Failures.tolerating(
         ErrorCode.OBJECT_LOCKED, () -> unlessMissing(() -> catalog.execute(command)));
   }
 
-  private static <T> void each(Stream<T> things, Consumer<T> action) {
+  private static <T> void forEachConcurrently(Stream<T> things, Consumer<T> action) {
     things
         .gather(
             Gatherers.mapConcurrent(
-                AT_ONCE,
+                MAX_CONCURRENT_CHANGES,
                 thing -> {
                   action.accept(thing);
                   return thing;

@@ -24,8 +24,8 @@ final class ErasureMarks {
 
   static ErasedList of(EraseParts parts, Eraser.Round round) {
     var marks = new ErasureMarks(round.named().order());
-    marks.ofNames(round.named().former(), round.trace().results());
-    marks.ofPlan(parts, round.plan());
+    marks.markNames(round.named().former(), round.trace().results());
+    marks.markPlan(parts, round.plan());
     return new ErasedList(marks.marks);
   }
 
@@ -35,11 +35,11 @@ final class ErasureMarks {
 
   /// Marks names and versions. In an earlier state of the catalog, the erased files have their
   /// former names, and other files may have the target's names.
-  private void ofNames(FormerNames former, TraceResults results) {
+  private void markNames(FormerNames former, TraceResults results) {
     former.formerNames().forEach((name, millis) -> marks.put(ErasureHashes.name(name), millis));
     mark(ErasureHashes.name(order.target()));
     order.except().forEach(scope -> mark(ErasureHashes.exemption(ErasureHashes.name(scope))));
-    results.sparedVersions().forEach(this::spare);
+    results.sparedVersions().forEach(this::markAsKept);
     Stream.concat(former.foreign().stream(), former.renamedAway().stream())
         .forEach(id -> mark(ErasureHashes.moved(id)));
 
@@ -51,8 +51,8 @@ final class ErasureMarks {
     }
   }
 
-  private void ofPlan(EraseParts parts, ErasePlan plan) {
-    Stream.concat(plan.locked().stream(), plan.apart().stream()).forEach(it -> spare(it.id()));
+  private void markPlan(EraseParts parts, ErasePlan plan) {
+    Stream.concat(plan.locked().stream(), plan.apart().stream()).forEach(it -> markAsKept(it.id()));
     plan.jobs().stream()
         .filter(job -> job.outputs().isEmpty() && job.whole().group().within(order.upTo()))
         .forEach(job -> mark(ErasureHashes.job(job.id())));
@@ -70,7 +70,7 @@ final class ErasureMarks {
     }
   }
 
-  private void spare(VersionId id) {
+  private void markAsKept(VersionId id) {
     mark(ErasureHashes.exemption(ErasureHashes.version(id)));
   }
 }

@@ -22,18 +22,18 @@ final class ErasureTrace {
   private final TraceResults results;
   private final CopyOrigins origins;
   private final IdenticalContentFinder identicalContent;
-  private final List<KeyScope> unreadPrograms = new ArrayList<>();
+  private final List<KeyScope> unreadableArchives = new ArrayList<>();
 
   /// @param content empty if file contents can't be read, as during a restore
   /// @param scope the files that were asked to be erased
-  /// @param mostVersions the limit above which the trace fails with `TOO_LARGE`
+  /// @param maxVersions the limit above which the trace fails with `TOO_LARGE`
   ErasureTrace(
       Catalog catalog,
       MasterKeys keys,
       Optional<ContentStore> content,
       ErasureScope scope,
-      int mostVersions) {
-    this.results = new TraceResults(mostVersions);
+      int maxVersions) {
+    this.results = new TraceResults(maxVersions);
     this.catalog = catalog;
     this.keys = keys;
     this.content = content;
@@ -54,17 +54,17 @@ final class ErasureTrace {
 
   /// Returns the files that might contain erased data, but couldn't be read to compare them.
   Stream<KeyScope> uncompared() {
-    return Stream.concat(identicalContent.unreadable().stream(), unreadPrograms.stream());
+    return Stream.concat(identicalContent.unreadable().stream(), unreadableArchives.stream());
   }
 
   void run() {
     var versions = new UncheckedVersionLookup(catalog);
     var classifier = new DerivationClassifier(results, origins, identicalContent);
     var copies = new CopyTrace(results, classifier);
-    List<RecordChange> folders =
+    List<RecordChange> shippedFolderRecords =
         content.stream()
             .flatMap(bytes ->
-                new ShippedFolders(catalog, bytes).missingSourceRecords(unreadPrograms::add))
+                new ShippedFolders(catalog, bytes).missingSourceRecords(unreadableArchives::add))
             .flatMap(List::stream)
             .toList();
     var renames = new RenameTrace(versions, scope, results);
@@ -72,15 +72,15 @@ final class ErasureTrace {
       // Repeat the version scan until it finds nothing new. The other rules assume that a source
       // version that the scan didn't find no longer exists.
       do {
-        var _ = results.takeChange();
+        var _ = results.getAndResetChanged();
         identicalContent.refresh();
         new VersionScan(catalog, keys, scope, results, classifier).run();
-      } while (results.takeChange());
+      } while (results.getAndResetChanged());
       copies.run(catalog);
-      folders.forEach(record -> copies.follow(record.value().orElseThrow()));
+      shippedFolderRecords.forEach(record -> copies.follow(record.value().orElseThrow()));
       new JobTrace(catalog, scope, results, classifier).run();
       content.ifPresent(bytes -> new SummaryTrace(versions, bytes, results).run());
       renames.run();
-    } while (results.takeChange());
+    } while (results.getAndResetChanged());
   }
 }

@@ -61,7 +61,7 @@ public final class Erasures implements AutoCloseable {
   /// time.
   private static final int STOPPING_POLLS = 100;
 
-  private static final Duration ANSWER_WITHIN = Duration.ofSeconds(3);
+  private static final Duration MAX_WAIT_PER_REQUEST = Duration.ofSeconds(3);
 
   /// Each running erasure holds its findings in memory.
   private static final int MAX_RUNNING = 2;
@@ -99,10 +99,10 @@ public final class Erasures implements AutoCloseable {
   }
 
   public void addTo(Handlers handlers) {
-    handlers.add(EraseOperations.ERASE, this::answer);
+    handlers.add(EraseOperations.ERASE, this::startOrPoll);
   }
 
-  private Answer answer(Caller caller, Erase request) {
+  private Answer startOrPoll(Caller caller, Erase request) {
     String ticket = request.ticket().orElseGet(() -> start(caller, request));
     Future<Erasure> work = byTicket.get(ticket);
     if (work == null) {
@@ -111,7 +111,7 @@ public final class Erasures implements AutoCloseable {
           "erase: the gateway that began it has stopped: run the command again to see what is left");
     }
     try {
-      Erasure erasure = work.get(ANSWER_WITHIN.toMillis(), TimeUnit.MILLISECONDS);
+      Erasure erasure = work.get(MAX_WAIT_PER_REQUEST.toMillis(), TimeUnit.MILLISECONDS);
       byTicket.remove(ticket);
       return new Answer(ticket, Optional.of(erasure));
     } catch (TimeoutException _) {
@@ -170,7 +170,7 @@ public final class Erasures implements AutoCloseable {
         && items.isEmpty()
         && round.trace().results().existing().isEmpty()
         && !reachesBackups(order)) {
-      throw nothingThere(target);
+      throw notFoundError(target);
     }
     var sources = new OtherRecoverySources(parts.catalog(), round);
     boolean backedUp = !BackupWithErasedData.of(parts.catalog(), nowMillis).isEmpty();
@@ -192,7 +192,7 @@ public final class Erasures implements AutoCloseable {
           List.of(EraseOrder.KIND.put(id, order), audit.entry(caller, "erase", subject)));
       round = eraser.finish(id, round, this::cancel);
       items = eraser.destroyed();
-      stillCached(cached)
+      awaitCacheEviction(cached)
           .forEach(it ->
               remains.add(
                   new Remain(
@@ -202,7 +202,7 @@ public final class Erasures implements AutoCloseable {
                       Optional.empty())));
     }
     remains.addAll(RemainingData.of(parts, round));
-    TraceResults left = round.trace().results();
+    TraceResults remaining = round.trace().results();
     return new Erasure(
         target.toString(),
         request.dryRun(),
@@ -220,8 +220,8 @@ public final class Erasures implements AutoCloseable {
             .toList(),
         remains,
         !request.dryRun()
-            && left.existing().isEmpty()
-            && left.sparedNames().isEmpty()
+            && remaining.existing().isEmpty()
+            && remaining.sparedNames().isEmpty()
             && elsewhere.isEmpty()
             && untraced.isEmpty());
   }
@@ -249,7 +249,7 @@ public final class Erasures implements AutoCloseable {
     };
   }
 
-  private MillraceException nothingThere(KeyScope target) {
+  private MillraceException notFoundError(KeyScope target) {
     String why =
         MoveRecord.movesFrom(parts.catalog()::query, target)
             .max(Comparator.comparingLong(MoveRecord::sequence))
@@ -294,7 +294,7 @@ public final class Erasures implements AutoCloseable {
     return versions.stream().filter(it -> !shared.spread(it.ref()).cached().isEmpty()).toList();
   }
 
-  private List<TracedVersion> stillCached(List<TracedVersion> destroyed) {
+  private List<TracedVersion> awaitCacheEviction(List<TracedVersion> destroyed) {
     for (int second = 0; second < CACHE_WAIT_SECONDS && !cached(destroyed).isEmpty(); second++) {
       Waits.pause("erase", Duration.ofSeconds(1));
     }

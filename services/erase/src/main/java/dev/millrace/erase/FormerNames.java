@@ -146,12 +146,12 @@ final class FormerNames {
   }
 
   /// Returns the name under which a version was originally stored, given any name that it has had.
-  static KeyScope first(Catalog catalog, KeyScope name, VersionId id) {
-    return upTo(catalog, name, id).getLast();
+  static KeyScope originalName(Catalog catalog, KeyScope name, VersionId id) {
+    return nameHistory(catalog, name, id).getLast();
   }
 
   /// Returns the given name of a version followed by its earlier names, newest first.
-  static List<KeyScope> upTo(Catalog catalog, KeyScope name, VersionId id) {
+  static List<KeyScope> nameHistory(Catalog catalog, KeyScope name, VersionId id) {
     List<KeyScope> names = new ArrayList<>(List.of(name));
     for (long sequence = Long.MAX_VALUE; ; ) {
       Optional<MoveRecord> move =
@@ -167,16 +167,16 @@ final class FormerNames {
   }
 
   /// Returns the current name of the file that had the given name at the given time.
-  static KeyScope present(Catalog catalog, KeyScope name, long millis) {
+  static KeyScope currentName(Catalog catalog, KeyScope name, long millis) {
     return MoveRecord.movesFrom(catalog::query, name)
         .filter(move -> move.whole() && move.timeMillis() >= millis)
         .findFirst()
-        .map(move -> present(catalog, move))
+        .map(move -> currentName(catalog, move))
         .orElse(name);
   }
 
   /// Returns the current name of the file that `move` moved, following any later moves.
-  static KeyScope present(Catalog catalog, MoveRecord move) {
+  static KeyScope currentName(Catalog catalog, MoveRecord move) {
     var key = new ObjectKey(move.to().path());
     var newest =
         new ObjectRef(move.to().bucket(), key, Optional.of(versionsMovedIn(move).getFirst()));

@@ -71,22 +71,22 @@ final class IdenticalContentFinder {
         .collect(Collectors.toSet());
   }
 
-  Optional<TracedVersion> as(StoredVersion version) {
+  Optional<TracedVersion> findMatch(StoredVersion version) {
     ContentTag own = ContentTag.of(version);
     Optional<TracedVersion> byEtag = results.withContent(own);
     List<TracedVersion> sameSize = bySize.getOrDefault(own.sizeBytes(), List.of());
-    boolean comparable =
+    boolean etagIsConclusive =
         !own.opaque()
             && !version.stored().details().encryption().byCustomer()
             && !opaqueSizes.contains(own.sizeBytes());
     if (sameSize.isEmpty()
-        || comparable
+        || etagIsConclusive
         || byEtag.filter(it -> it.lead().group() == DerivationDistance.OWN).isPresent()) {
       return byEtag;
     }
     ObjectRef ref = ObjectRef.of(version);
-    Optional<String> ends = digest(ref, own, false);
-    List<TracedVersion> alike =
+    Optional<String> endsDigest = digest(ref, own, false);
+    List<TracedVersion> sameEnds =
         bySizeAndEnds
             .computeIfAbsent(
                 own.sizeBytes(),
@@ -94,20 +94,22 @@ final class IdenticalContentFinder {
                     sameSize.stream()
                         .collect(
                             Collectors.groupingBy(it -> digest(it.ref(), it.content(), false))))
-            .getOrDefault(ends, List.of());
-    return ends.isEmpty() || alike.isEmpty()
+            .getOrDefault(endsDigest, List.of());
+    return endsDigest.isEmpty() || sameEnds.isEmpty()
         ? byEtag
-        : digest(ref, own, true).flatMap(md5 -> withMd5(alike, md5)).or(() -> byEtag);
+        : digest(ref, own, true).flatMap(md5 -> withMd5(sameEnds, md5)).or(() -> byEtag);
   }
 
   /// Finds a traced version with the same content as a version that no longer exists.
-  Optional<TracedVersion> as(ContentTag gone) {
+  Optional<TracedVersion> findMatch(ContentTag deletedContent) {
     return results
-        .withContent(gone)
+        .withContent(deletedContent)
         .or(() ->
-            gone.opaque() || !opaqueSizes.contains(gone.sizeBytes())
+            deletedContent.opaque() || !opaqueSizes.contains(deletedContent.sizeBytes())
                 ? Optional.empty()
-                : withMd5(bySize.getOrDefault(gone.sizeBytes(), List.of()), gone.etag()));
+                : withMd5(
+                    bySize.getOrDefault(deletedContent.sizeBytes(), List.of()),
+                    deletedContent.etag()));
   }
 
   private Optional<TracedVersion> withMd5(List<TracedVersion> traced, String md5) {
@@ -116,11 +118,11 @@ final class IdenticalContentFinder {
         .findFirst();
   }
 
-  private Optional<String> digest(ObjectRef ref, ContentTag of, boolean whole) {
+  private Optional<String> digest(ObjectRef ref, ContentTag contentTag, boolean whole) {
     if (digests.size() > MAX_DIGESTS) {
       digests.clear();
     }
-    return digests.computeIfAbsent(new LookupKey(of, whole), _ -> read(ref, whole));
+    return digests.computeIfAbsent(new LookupKey(contentTag, whole), _ -> read(ref, whole));
   }
 
   private Optional<String> read(ObjectRef ref, boolean whole) {

@@ -47,15 +47,15 @@ record JobTrace(
                 catalog.query(new CatalogQuery.ListJobs(last.map(Job::id), Limits.PAGE_ENTRIES)))
             .map(Job::id)
             .toList();
-    Set<String> names =
+    Set<String> erasedBaseNames =
         results.existing().stream()
             .filter(it -> scope.names(it.name(), it.createdMillis()))
             .map(it -> KeyPaths.name(it.key().value()))
             .collect(Collectors.toSet());
-    Set<ContentTag> unscanned = new HashSet<>();
+    Set<ContentTag> unscannedContents = new HashSet<>();
     for (JobId id : ids.reversed()) {
       unlessMissing(() -> catalog.query(new CatalogQuery.GetJob(id)))
-          .flatMap(job -> new Inputs(job, names, unscanned).trace())
+          .flatMap(job -> new Inputs(job, erasedBaseNames, unscannedContents).trace())
           .ifPresent(results::add);
     }
   }
@@ -63,8 +63,8 @@ record JobTrace(
   /// Traces the inputs of one job.
   private final class Inputs {
     private final Job job;
-    private final Set<String> names;
-    private final Set<ContentTag> unscanned;
+    private final Set<String> erasedBaseNames;
+    private final Set<ContentTag> unscannedContents;
 
     /// The versions that the job read, as recorded in the catalog's `SourceRecords`. A job from
     /// before data format 9 has no records for inputs that were already deleted at the upgrade.
@@ -75,10 +75,10 @@ record JobTrace(
 
     /// @param names the base names of the files being erased
     /// @param unscanned the contents that no version scan has looked for yet
-    Inputs(Job job, Set<String> names, Set<ContentTag> unscanned) {
-      this.unscanned = unscanned;
+    Inputs(Job job, Set<String> erasedBaseNames, Set<ContentTag> unscannedContents) {
+      this.unscannedContents = unscannedContents;
       this.job = job;
-      this.names = names;
+      this.erasedBaseNames = erasedBaseNames;
       CatalogQuery.ListRecords.all(catalog::query, SourceRecords.OF_JOB, job.id() + "/")
           .forEach(record -> {
             table = table.or(() -> SourceRecords.table(record));
@@ -95,43 +95,44 @@ record JobTrace(
 
     Optional<TracedJob> trace() {
       return job.reusedFrom().isEmpty()
-          ? ofInputs()
+          ? traceInputs()
           : results
               .job(job.reusedFrom().get())
               .map(origin -> origin.reusedBy(job))
-              .or(() -> table.flatMap(_ -> ofInputs()));
+              .or(() -> table.flatMap(_ -> traceInputs()));
     }
 
-    private Optional<TracedJob> ofInputs() {
+    private Optional<TracedJob> traceInputs() {
       JobSpec spec = job.spec();
       List<Optional<Derivation>> inputs =
           table.isPresent()
               ? List.of(derivation(table.get()))
               : spec.inputs().stream().map(this::derivation).toList();
-      List<Optional<Derivation>> further = new ArrayList<>();
+      List<Optional<Derivation>> furtherFileDerivations = new ArrayList<>();
       for (ObjectRef ref : SourceRecords.furtherFiles(spec.program())) {
         Optional<Derivation> derivation = derivation(ref);
         // A shipped script or an environment isn't data, so an unrelated one doesn't make the
         // result count as mixed (made from both erased and other files).
-        boolean software =
+        boolean isSoftware =
             ref.bucket().equals(BucketName.PROGRAMS)
                 || spec.program().runsScript()
                 || spec.program().settings().environmentArchive().equals(Optional.of(ref));
-        if (derivation.isPresent() || !software) {
-          further.add(derivation);
+        if (derivation.isPresent() || !isSoftware) {
+          furtherFileDerivations.add(derivation);
         }
       }
-      List<Optional<Derivation>> all = Stream.concat(inputs.stream(), further.stream()).toList();
+      List<Optional<Derivation>> all =
+          Stream.concat(inputs.stream(), furtherFileDerivations.stream()).toList();
       return Derivation.ofAll(all)
           .map(whole -> {
-            Map<Integer, Derivation> byMark =
+            Map<Integer, Derivation> byInputIndex =
                 spec.program().settings().each()
                         && table.isEmpty()
                         && whole.group() != DerivationDistance.OWN
-                    ? outputs(inputs, further)
+                    ? outputs(inputs, furtherFileDerivations)
                     : Map.of();
             Map<String, Derivation> byPath = new HashMap<>();
-            byMark.forEach(
+            byInputIndex.forEach(
                 (i, it) -> byPath.put(EachNames.output(spec.program(), spec.labels().get(i)), it));
             return new TracedJob(
                 job.id(),
@@ -139,21 +140,23 @@ record JobTrace(
                 all.stream().flatMap(Optional::stream).reduce(Derivation::closer).orElseThrow(),
                 whole,
                 byPath,
-                byMark);
+                byInputIndex);
           });
     }
 
     /// Returns the derivation of each output of an `--each` job, keyed by the index of the output's
     /// first input.
     private Map<Integer, Derivation> outputs(
-        List<Optional<Derivation>> inputs, List<Optional<Derivation>> further) {
+        List<Optional<Derivation>> inputs, List<Optional<Derivation>> furtherFileDerivations) {
       Map<Integer, Derivation> outputs = new HashMap<>();
       int groupSize = job.spec().program().settings().companions().groupSize();
       for (int i = 0; i < inputs.size(); i += groupSize) {
-        int mark = i;
+        int inputIndex = i;
         Derivation.ofAll(
-                Stream.concat(inputs.subList(i, i + groupSize).stream(), further.stream()).toList())
-            .ifPresent(derivation -> outputs.put(mark, derivation));
+                Stream.concat(
+                        inputs.subList(i, i + groupSize).stream(), furtherFileDerivations.stream())
+                    .toList())
+            .ifPresent(derivation -> outputs.put(inputIndex, derivation));
       }
       return outputs;
     }
@@ -175,7 +178,7 @@ record JobTrace(
           && mayBeRenamed(source.get(), name)) {
         named = Optional.of(DerivationDistance.POSSIBLE);
       }
-      Supplier<String> key = () -> FormerNames.first(catalog, name, id).path();
+      Supplier<String> key = () -> FormerNames.originalName(catalog, name, id).path();
       Optional<TracedJob> writer = results.writerOf(id);
       return Derivation.closest(
               named.map(group -> new Derivation(group, "")),
@@ -183,7 +186,9 @@ record JobTrace(
               source.isPresent()
                   ? classifier.proven(source.get(), key)
                   : writer.flatMap(it -> it.ofResult(id, Optional.empty(), key)),
-              writer.isPresent() || results.has(id) ? Optional.empty() : ofGone(input, source))
+              writer.isPresent() || results.has(id)
+                  ? Optional.empty()
+                  : traceDeletedInput(input, source))
           .map(derivation -> derivation.because(name.toString()));
     }
 
@@ -192,14 +197,14 @@ record JobTrace(
     private boolean mayBeRenamed(Source source, KeyScope name) {
       if (results.expectContent(
           source, ErasureScope.NAMED.because("a former version of " + name))) {
-        unscanned.add(source.content());
+        unscannedContents.add(source.content());
       }
       return !results.has(source.version())
-          && (unscanned.contains(source.content()) || results.hasTwin(source));
+          && (unscannedContents.contains(source.content()) || results.hasPossibleCopy(source));
     }
 
     /// Traces an input that no longer exists, and that the version scan therefore can't have seen.
-    private Optional<Derivation> ofGone(ObjectRef input, Optional<Source> source) {
+    private Optional<Derivation> traceDeletedInput(ObjectRef input, Optional<Source> source) {
       if (source.isEmpty()) {
         return byName(input);
       }
@@ -214,7 +219,7 @@ record JobTrace(
     /// Traces an expired local input by its name, because release 0.2 recorded only its path.
     private Optional<Derivation> byName(ObjectRef input) {
       return input.bucket().equals(BucketName.INPUTS)
-              && names.contains(KeyPaths.name(input.key().value()))
+              && erasedBaseNames.contains(KeyPaths.name(input.key().value()))
               && isGone(input)
           ? Optional.of(new Derivation(DerivationDistance.POSSIBLE, ""))
           : Optional.empty();

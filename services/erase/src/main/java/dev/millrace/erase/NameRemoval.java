@@ -22,19 +22,19 @@ import java.util.stream.Gatherers;
 record NameRemoval(Catalog catalog, IdSource ids) {
   /// The number of move records that can be deleted in one catalog command, even if they have the
   /// longest possible names.
-  private static final int COMMAND_MOVES = 100;
+  private static final int MOVES_PER_COMMAND = 100;
 
   /// Removes every name that lies within `scopes` and no longer has any versions.
   void run(Set<KeyScope> scopes) {
     var versions = new UncheckedVersionLookup(catalog);
     forgetMoves(scopes);
     for (BucketName bucket : scopes.stream().map(KeyScope::bucket).distinct().toList()) {
-      Predicate<ObjectKey> gone =
+      Predicate<ObjectKey> hasNoVersions =
           key ->
               KeyScope.of(bucket, key).withAncestors().stream().anyMatch(scopes::contains)
                   && versions.history(bucket, key).isEmpty();
-      new Feed(catalog, bucket).erase(entry -> gone.test(entry.key()));
-      new RuleRecords(new Records(catalog)).forget(bucket, gone, ids);
+      new Feed(catalog, bucket).erase(entry -> hasNoVersions.test(entry.key()));
+      new RuleRecords(new Records(catalog)).forget(bucket, hasNoVersions, ids);
     }
   }
 
@@ -48,7 +48,7 @@ record NameRemoval(Catalog catalog, IdSource ids) {
         .filter(this::isGone)
         .distinct()
         .sorted(Comparator.comparingLong(MoveRecord::sequence))
-        .gather(Gatherers.windowFixed(COMMAND_MOVES))
+        .gather(Gatherers.windowFixed(MOVES_PER_COMMAND))
         .forEach(moves ->
             new Records(catalog)
                 .change(moves.stream().flatMap(it -> it.deletion().stream()).toList()));
@@ -58,7 +58,7 @@ record NameRemoval(Catalog catalog, IdSource ids) {
   private boolean isGone(MoveRecord move) {
     List<VersionId> ids = FormerNames.versionsMovedIn(move);
     return new UncheckedVersionLookup(catalog)
-        .list(FormerNames.present(catalog, move), true, Optional.empty())
+        .list(FormerNames.currentName(catalog, move), true, Optional.empty())
         .noneMatch(it -> !it.deleteMarker() && ids.contains(it.version()));
   }
 }

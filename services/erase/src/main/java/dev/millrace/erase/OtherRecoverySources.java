@@ -39,9 +39,10 @@ record OtherRecoverySources(Catalog catalog, Eraser.Round round) {
         .collect(Collectors.groupingBy(it -> it.producer().orElseThrow()))
         .entrySet()
         .stream()
-        .flatMap(made ->
-            unlessMissing(() -> catalog.query(new CatalogQuery.GetJob(made.getKey()))).stream()
-                .flatMap(job -> inputs(job.spec(), made.getValue())))
+        .flatMap(resultsOfJob ->
+            unlessMissing(() -> catalog.query(new CatalogQuery.GetJob(resultsOfJob.getKey())))
+                .stream()
+                .flatMap(job -> inputs(job.spec(), resultsOfJob.getValue())))
         .map(input -> MoveRecord.present(catalog::query, input))
         .distinct()
         .flatMap(input -> new UncheckedVersionLookup(catalog).find(input).stream())
@@ -57,19 +58,19 @@ record OtherRecoverySources(Catalog catalog, Eraser.Round round) {
   }
 
   private Stream<ObjectRef> inputs(JobSpec spec, List<TracedVersion> results) {
-    int size = spec.program().settings().companions().groupSize();
-    if (spec.inputs().size() <= size) {
+    int groupSize = spec.program().settings().companions().groupSize();
+    if (spec.inputs().size() <= groupSize) {
       return spec.inputs().stream();
     }
     Map<String, List<ObjectRef>> byOutput = new HashMap<>();
-    for (int i = 0; spec.program().settings().each() && i < spec.inputs().size(); i += size) {
+    for (int i = 0; spec.program().settings().each() && i < spec.inputs().size(); i += groupSize) {
       byOutput.put(
           EachNames.output(spec.program(), spec.labels().get(i)),
-          spec.inputs().subList(i, i + size));
+          spec.inputs().subList(i, i + groupSize));
     }
     String folder = spec.outputKey() + "/";
     return results.stream()
-        .map(result -> FormerNames.first(catalog, result.name(), result.id()).path())
+        .map(result -> FormerNames.originalName(catalog, result.name(), result.id()).path())
         .filter(key -> key.startsWith(folder))
         .flatMap(key ->
             EachNames.outputOf(key.substring(folder.length()), byOutput.keySet(), spec.program())

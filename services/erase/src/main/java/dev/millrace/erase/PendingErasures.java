@@ -13,7 +13,7 @@ import java.util.Map;
 /// call [#step] regularly. A step with no work is cheap, because it parses no JSON.
 public final class PendingErasures {
   /// How long to leave an erasure to the gateway that started it.
-  private static final Duration TIMEOUT = Duration.ofSeconds(30);
+  private static final Duration TAKEOVER_DELAY = Duration.ofSeconds(30);
 
   private final EraseParts parts;
 
@@ -21,7 +21,7 @@ public final class PendingErasures {
   /// first step are taken over immediately.
   private final Map<String, Long> dueNanos = new HashMap<>();
 
-  private boolean first = true;
+  private boolean isFirstStep = true;
 
   public PendingErasures(EraseParts parts) {
     this.parts = parts;
@@ -29,11 +29,11 @@ public final class PendingErasures {
 
   public void step() {
     long now = parts.clock().nanoTime();
-    long later = now + TIMEOUT.toNanos();
+    long later = now + TAKEOVER_DELAY.toNanos();
     List<Row<EraseOrder>> orders = new Records(parts.catalog()).all(EraseOrder.KIND, "");
     dueNanos.keySet().retainAll(orders.stream().map(Row::key).toList());
-    orders.forEach(order -> dueNanos.putIfAbsent(order.key(), first ? now : later));
-    first = false;
+    orders.forEach(order -> dueNanos.putIfAbsent(order.key(), isFirstStep ? now : later));
+    isFirstStep = false;
     if (orders.isEmpty()) {
       DutyRun.idleUntilCatalogChanges();
     }

@@ -13,16 +13,16 @@ import java.util.Optional;
 final class RemainingData {
   /// How long erased data may remain in catalog snapshots. They go back seven days, and are created
   /// and removed once a day.
-  private static final Duration CATALOG_COPIES = Duration.ofDays(10);
+  private static final Duration CATALOG_SNAPSHOT_LIFETIME = Duration.ofDays(10);
 
   /// How long unreferenced chunks normally remain on disk. This is longer than the time for which a
   /// download in parts keeps a version from being collected, plus the garbage collector's grace
   /// period.
-  private static final Duration CHUNKS = Duration.ofMinutes(15);
+  private static final Duration CHUNK_LIFETIME = Duration.ofMinutes(15);
 
   /// How long copies may remain on workers: two cleanup periods, plus one for cancelled commands to
   /// exit.
-  private static final Duration WORKER_COPIES = Limits.WORKER_COPIES_PERIOD.multipliedBy(3);
+  private static final Duration WORKER_COPY_LIFETIME = Limits.WORKER_COPIES_PERIOD.multipliedBy(3);
 
   private RemainingData() {}
 
@@ -59,17 +59,17 @@ final class RemainingData {
         new Remain(
             "disks",
             "encrypted chunks that no file refers to; they remain longer if their disk is absent, or while a download or backup is running",
-            Optional.of(now + CHUNKS.toMillis())));
+            Optional.of(now + CHUNK_LIFETIME.toMillis())));
     remains.add(
         new Remain(
             "workers",
             "unencrypted copies of environments and of --ship and --with files on workers; if a worker was killed, they remain until it restarts, and so do container images on a stopped worker",
-            Optional.of(now + WORKER_COPIES.toMillis())));
+            Optional.of(now + WORKER_COPY_LIFETIME.toMillis())));
     remains.add(
         new Remain(
             "catalog",
             "snapshots of the catalog, with names, messages of jobs, and encrypted files of up to 4 KiB; a restore does not bring them back",
-            Optional.of(now + CATALOG_COPIES.toMillis())));
+            Optional.of(now + CATALOG_SNAPSHOT_LIFETIME.toMillis())));
     BackupWithErasedData.of(parts.catalog(), now).forEach(target -> remains.add(backup(target)));
     remains.add(
         new Remain(

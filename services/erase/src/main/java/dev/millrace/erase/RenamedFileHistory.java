@@ -30,15 +30,17 @@ final class RenamedFileHistory {
 
   /// Identifies each version's stored data, which a version shares with its copies.
   private final Map<VersionId, Id128> storages = new HashMap<>();
-  private final Map<Id128, List<Copy>> byStorage = new HashMap<>();
+
+  private final Map<Id128, List<Copy>> copiesByStorage = new HashMap<>();
   private final Map<VersionId, Derivation> derivations = new HashMap<>();
   private final Map<VersionId, KeyScope> liveNames = new HashMap<>();
 
   /// Scans all versions once, if the target contains a deleted version.
   ///
-  /// @param listed the results of earlier searches. A version that they reported only as a possible
-  ///   match is never destroyed later, even if its live file is deleted during the erasure
-  RenamedFileHistory(EraseParts parts, EraseOrder order, Map<VersionId, Derivation> listed) {
+  /// @param earlierFindings the results of earlier searches. A version that they reported only as a
+  ///   possible match is never destroyed later, even if its live file is deleted during the erasure
+  RenamedFileHistory(
+      EraseParts parts, EraseOrder order, Map<VersionId, Derivation> earlierFindings) {
     this.order = order;
     this.versions = new UncheckedVersionLookup(parts.catalog());
     List<Deletion> deletions = deletions();
@@ -55,7 +57,7 @@ final class RenamedFileHistory {
           Id128 storage = ErasureHashes.storage(version, parts.keys());
           var name = KeyScope.of(version.bucket(), version.key());
           storages.put(version.id(), storage);
-          byStorage
+          copiesByStorage
               .computeIfAbsent(storage, _ -> new ArrayList<>())
               .add(new Copy(name, version.id(), version.storedMillis()));
         });
@@ -66,7 +68,7 @@ final class RenamedFileHistory {
         live.map(name ->
                 new Derivation(
                     DerivationDistance.POSSIBLE, "a version of a file that was renamed to " + name))
-            .or(() -> Optional.ofNullable(listed.get(version.version())))
+            .or(() -> Optional.ofNullable(earlierFindings.get(version.version())))
             .filter(derivation -> derivation.group() == DerivationDistance.POSSIBLE)
             .ifPresent(derivation -> derivations.put(version.version(), derivation));
       }
@@ -103,7 +105,9 @@ final class RenamedFileHistory {
     Listed source = deletion.versions.getFirst();
     KeyScope name = KeyScope.of(order.target().bucket(), source.key());
     List<Copy> copies =
-        Optional.ofNullable(storages.get(source.version())).map(byStorage::get).orElse(List.of());
+        Optional.ofNullable(storages.get(source.version()))
+            .map(copiesByStorage::get)
+            .orElse(List.of());
     return copies.stream()
         .filter(copy -> !copy.name.equals(name))
         .filter(copy -> RenameTrace.isRename(source.storedMillis(), copy.millis, deletion.millis))

@@ -40,7 +40,7 @@ import java.util.zip.ZipInputStream;
 /// catalog as the archive's [SourceRecords]. Thread-safe.
 public record ShippedFolders(Catalog catalog, ContentStore content) {
   /// Stores the missing records. Call it before shipped files expire.
-  public void note() {
+  public void storeMissingRecords() {
     var records = new Records(catalog);
     missingSourceRecords(_ -> {})
         .filter(changes -> !changes.isEmpty())
@@ -50,7 +50,7 @@ public record ShippedFolders(Catalog catalog, ContentStore content) {
   }
 
   /// Reads each shipped file that has no source records yet, and returns the records that it needs.
-  Stream<List<RecordChange>> missingSourceRecords(Consumer<KeyScope> unreadable) {
+  Stream<List<RecordChange>> missingSourceRecords(Consumer<KeyScope> onUnreadable) {
     var versions = new UncheckedVersionLookup(catalog);
     return versions
         .list(new KeyScope(BucketName.PROGRAMS, ""), true, Optional.empty())
@@ -67,7 +67,7 @@ public record ShippedFolders(Catalog catalog, ContentStore content) {
             if (e.code() == ErrorCode.INTERRUPTED) {
               throw e;
             }
-            unreadable.accept(KeyScope.of(archive.bucket(), archive.key()));
+            onUnreadable.accept(KeyScope.of(archive.bucket(), archive.key()));
             return List.of();
           }
         });

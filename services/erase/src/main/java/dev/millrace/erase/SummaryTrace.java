@@ -29,7 +29,7 @@ import java.util.stream.Stream;
 /// `report.json`, and `cohort.csv`. No job produces these files, so they are traced by the
 /// recordings that they list.
 record SummaryTrace(UncheckedVersionLookup versions, ContentStore content, TraceResults results) {
-  private static final String COHORT = "cohort.csv";
+  private static final String COHORT_FILE = "cohort.csv";
   private static final int MAX_BYTES = (int) (32 * ByteUnits.MIB);
 
   /// Matches the first cell of a row, without its quotes or the apostrophe that escapes a formula.
@@ -40,7 +40,7 @@ record SummaryTrace(UncheckedVersionLookup versions, ContentStore content, Trace
     Set<KeyScope> reports = new HashSet<>();
     for (TracedVersion it : results.existing()) {
       if (it.producer().isPresent() && it.key().value().endsWith("/" + Report.FILE)) {
-        reports.addAll(FormerNames.upTo(versions.catalog(), it.name(), it.id()));
+        reports.addAll(FormerNames.nameHistory(versions.catalog(), it.name(), it.id()));
       }
     }
     Map<String, KeyScope> byName =
@@ -61,28 +61,29 @@ record SummaryTrace(UncheckedVersionLookup versions, ContentStore content, Trace
   /// Returns the current names of the summaries that are or were in a folder.
   private Stream<KeyScope> summariesOf(KeyScope folder) {
     Catalog catalog = versions.catalog();
-    return Stream.of(Report.FILE, COHORT)
+    return Stream.of(Report.FILE, COHORT_FILE)
         .map(file -> new KeyScope(folder.bucket(), folder.path() + file))
         .flatMap(name ->
             Stream.concat(
                 Stream.of(name),
                 MoveRecord.movesFrom(catalog::query, name)
-                    .map(it -> FormerNames.present(catalog, it))));
+                    .map(it -> FormerNames.currentName(catalog, it))));
   }
 
   /// Traces one summary, which lists recordings under the names that they had when it was stored.
   ///
-  /// @param traced every name that a report related to the erased files has had
-  private void examine(StoredVersion summary, Map<String, KeyScope> traced) {
+  /// @param tracedReports every name that a report related to the erased files has had
+  private void examine(StoredVersion summary, Map<String, KeyScope> tracedReports) {
     Catalog catalog = versions.catalog();
     KeyScope first =
-        FormerNames.first(catalog, KeyScope.of(summary.bucket(), summary.key()), summary.id());
+        FormerNames.originalName(
+            catalog, KeyScope.of(summary.bucket(), summary.key()), summary.id());
     KeyScope folder = first.withAncestors().get(1);
     List<Optional<Derivation>> derivations = new ArrayList<>();
-    for (String recording : recordings(summary, first.path().endsWith(COHORT))) {
+    for (String recording : recordings(summary, first.path().endsWith(COHORT_FILE))) {
       derivations.add(
-          Optional.ofNullable(traced.get(folder + recording + "/" + Report.FILE))
-              .map(report -> FormerNames.present(catalog, report, summary.storedMillis()))
+          Optional.ofNullable(tracedReports.get(folder + recording + "/" + Report.FILE))
+              .map(report -> FormerNames.currentName(catalog, report, summary.storedMillis()))
               .flatMap(report -> ofReport(summary, report)));
     }
     Derivation.ofAll(derivations)
@@ -102,11 +103,11 @@ record SummaryTrace(UncheckedVersionLookup versions, ContentStore content, Trace
   }
 
   /// Returns the recordings that a summary lists, or none if the file merely has a summary's name.
-  private List<String> recordings(StoredVersion summary, boolean cohort) {
+  private List<String> recordings(StoredVersion summary, boolean isCohortFile) {
     try {
       byte[] bytes = new byte[(int) summary.sizeBytes()];
       content.open(summary.stored()).read(0, bytes, 0, bytes.length);
-      if (!cohort) {
+      if (!isCohortFile) {
         return Stream.ofNullable(RecordJson.read(bytes, Totals.class))
             .flatMap(totals -> totals.recordings().stream())
             .map(Totals.Entry::name)

@@ -40,7 +40,7 @@ final class TraceResults {
     }
   }
 
-  private final int mostVersions;
+  private final int maxVersions;
 
   private final Map<VersionId, TracedVersion> versions = new LinkedHashMap<>();
   private final Map<String, TracedVersion> byStorage = new HashMap<>();
@@ -50,10 +50,10 @@ final class TraceResults {
   private final Map<VersionId, ObjectLock> locks = new HashMap<>();
 
   /// The derivations of versions that are known only by id, and may no longer exist.
-  private final Map<VersionId, Derivation> expected = new HashMap<>();
+  private final Map<VersionId, Derivation> knownById = new HashMap<>();
 
   private final Map<ContentTag, Derivation> goneContents = new HashMap<>();
-  private final Map<ProducedContent, Derivation> gone = new HashMap<>();
+  private final Map<ProducedContent, Derivation> goneResults = new HashMap<>();
   private final Map<StoredDataId, Derivation> byBytes = new HashMap<>();
   private final Map<ProducedContent, TracedVersion> outputs = new HashMap<>();
   private final Map<VersionId, KeyScope> spared = new HashMap<>();
@@ -68,13 +68,13 @@ final class TraceResults {
 
   private boolean changed;
 
-  TraceResults(int mostVersions) {
-    this.mostVersions = mostVersions;
+  TraceResults(int maxVersions) {
+    this.maxVersions = maxVersions;
   }
 
   /// Returns whether anything that could lead to more versions was found since the last call, and
   /// resets the flag.
-  boolean takeChange() {
+  boolean getAndResetChanged() {
     boolean was = changed;
     changed = false;
     return was;
@@ -86,11 +86,11 @@ final class TraceResults {
     TracedVersion before = byStorage.get(version.storage());
     changed |= !byStorage.merge(version.storage(), version, TraceResults::closer).equals(before);
     byContent.merge(version.content(), version, TraceResults::closer);
-    if (versions.size() > mostVersions) {
+    if (versions.size() > maxVersions) {
       throw new MillraceException(
           ErrorCode.TOO_LARGE,
           "erase: it affects more than %s versions: erase the folders inside one by one, or leave common files out with --except"
-              .formatted(mostVersions));
+              .formatted(maxVersions));
     }
   }
 
@@ -107,7 +107,7 @@ final class TraceResults {
   void add(TracedVersion traced, StoredVersion version) {
     add(traced);
     Source source = Source.of(version);
-    share(source, traced.derivationTo(""));
+    recordSharedBytes(source, traced.derivationTo(""));
     ProducedContent producedContent = ProducedContent.of(source);
     if (producedContent.mark.isPresent()) {
       outputs.merge(producedContent, traced, TraceResults::closer);
@@ -131,7 +131,7 @@ final class TraceResults {
 
   /// Returns whether a version with the same content and producer as `source` was found, which
   /// could therefore be a copy of it.
-  boolean hasTwin(Source source) {
+  boolean hasPossibleCopy(Source source) {
     return present.contains(ProducedContent.of(source));
   }
 
@@ -148,7 +148,7 @@ final class TraceResults {
   void expect(VersionId id, Derivation derivation) {
     if (!spared.containsKey(id)
         && derivation(id).filter(known -> known.group().within(derivation.group())).isEmpty()) {
-      expected.put(id, derivation);
+      knownById.put(id, derivation);
       changed = true;
     }
   }
@@ -158,15 +158,15 @@ final class TraceResults {
   void expect(Source version, Derivation derivation) {
     expect(version.version(), derivation);
     if (!isSpared(version.version())) {
-      share(version, derivation);
+      recordSharedBytes(version, derivation);
     }
   }
 
-  private void share(Source version, Derivation derivation) {
-    StoredDataId.of(version).ifPresent(dataId -> improve(byBytes, dataId, derivation));
+  private void recordSharedBytes(Source version, Derivation derivation) {
+    StoredDataId.of(version).ifPresent(dataId -> putIfCloser(byBytes, dataId, derivation));
   }
 
-  private <K> boolean improve(Map<K, Derivation> known, K key, Derivation derivation) {
+  private <K> boolean putIfCloser(Map<K, Derivation> known, K key, Derivation derivation) {
     Derivation before = known.get(key);
     boolean closer = !known.merge(key, derivation, Derivation::closer).equals(before);
     changed |= closer;
@@ -189,9 +189,9 @@ final class TraceResults {
       return false;
     }
     Derivation derivation =
-        own.atBest(DerivationDistance.POSSIBLE).because("has the bytes of " + own.reason());
+        own.noCloserThan(DerivationDistance.POSSIBLE).because("has the bytes of " + own.reason());
     goneContents.merge(content, derivation, Derivation::closer);
-    return improve(gone, ProducedContent.of(source), derivation);
+    return putIfCloser(goneResults, ProducedContent.of(source), derivation);
   }
 
   Optional<Derivation> derivation(VersionId id) {
@@ -199,7 +199,7 @@ final class TraceResults {
         ? Optional.empty()
         : Stream.concat(
                 Stream.ofNullable(versions.get(id)).map(TracedVersion::lead),
-                Stream.ofNullable(expected.get(id)))
+                Stream.ofNullable(knownById.get(id)))
             .reduce(Derivation::closer);
   }
 
@@ -230,13 +230,13 @@ final class TraceResults {
   }
 
   Optional<Derivation> ofGoneResult(Source result) {
-    return Optional.ofNullable(gone.get(ProducedContent.of(result)));
+    return Optional.ofNullable(goneResults.get(ProducedContent.of(result)));
   }
 
   /// Returns the versions, up to a group, that are now only mentioned in records but may still
   /// exist in a backup.
   Stream<VersionId> gone(Group upTo) {
-    return expected.entrySet().stream()
+    return knownById.entrySet().stream()
         .filter(it -> it.getValue().group().within(upTo) && !has(it.getKey()))
         .map(Map.Entry::getKey);
   }

@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 /// gone. Such a result may belong to another person, so an erasure never destroys it. It may also
 /// come from the erased files, so the erasure is reported as incomplete.
 final class UntracedResults {
-  private static final int MAX_NAMED = 100;
+  private static final int MAX_LISTED = 100;
 
   private UntracedResults() {}
 
@@ -29,7 +29,7 @@ final class UntracedResults {
     TraceResults results = trace.results();
     record Output(JobId job, ContentTag content, boolean namesJob) {}
     var versions = new UncheckedVersionLookup(catalog);
-    Map<JobId, Boolean> recorded = new HashMap<>();
+    Map<JobId, Boolean> jobRecordExists = new HashMap<>();
     Set<Output> originals = new HashSet<>();
     Map<KeyScope, Output> copies = new LinkedHashMap<>();
     VersionScan.all(catalog)
@@ -41,24 +41,24 @@ final class UntracedResults {
           }
           JobId job = result.get().producer().orElseThrow();
           var output = new Output(job, ContentTag.of(it), it.stored().producer().isPresent());
-          boolean needsMark =
+          boolean inputIsUnknown =
               output.namesJob
                   && result.get().mark().isEmpty()
                   && results.job(job).filter(traced -> !traced.outputs().isEmpty()).isPresent();
           if (JobVersions.writer(it).isPresent()) {
-            if (needsMark) {
+            if (inputIsUnknown) {
               originals.add(output);
             }
           } else if (!it.bucket().system()
-              && (needsMark
-                  || !recorded.computeIfAbsent(job, id -> versions.job(id).isPresent()))) {
+              && (inputIsUnknown
+                  || !jobRecordExists.computeIfAbsent(job, id -> versions.job(id).isPresent()))) {
             copies.put(KeyScope.of(it.bucket(), it.key()), output);
           }
         });
     copies.values().removeIf(originals::contains);
-    Stream<String> named =
+    Stream<String> messages =
         copies.entrySet().stream()
-            .limit(MAX_NAMED)
+            .limit(MAX_LISTED)
             .map(copy ->
                 "%s, a result whose inputs are unknown; %serase it by its own name if it belongs to these files"
                     .formatted(
@@ -67,9 +67,9 @@ final class UntracedResults {
                             ? ""
                             : "repeat the 'backup get' that brought it, or "));
     return Stream.concat(
-            named,
-            copies.size() > MAX_NAMED
-                ? Stream.of((copies.size() - MAX_NAMED) + " more such results")
+            messages,
+            copies.size() > MAX_LISTED
+                ? Stream.of((copies.size() - MAX_LISTED) + " more such results")
                 : Stream.empty())
         .map(what -> new Remain("untraced", what, Optional.empty()))
         .toList();

@@ -29,7 +29,7 @@ record VersionScan(
     ErasureScope scope,
     TraceResults results,
     DerivationClassifier classifier) {
-  private static final Pattern OF_JOB = Pattern.compile("[0-9a-f]{32}(?=/|$)");
+  private static final Pattern JOB_ID_PREFIX = Pattern.compile("[0-9a-f]{32}(?=/|$)");
 
   /// Streams the versions of all buckets, except for the bucket that holds the catalog's snapshots.
   static Stream<StoredVersion> all(Catalog catalog) {
@@ -53,7 +53,7 @@ record VersionScan(
                 asCopy(version),
                 asResult(version),
                 asWorkFile(version),
-                asEqual(version));
+                asEqualContent(version));
     if (derivation.isEmpty()) {
       return;
     }
@@ -92,7 +92,7 @@ record VersionScan(
   private Optional<Derivation> asResult(StoredVersion version) {
     KeyScope name = KeyScope.of(version.bucket(), version.key());
     return classifier.asResult(
-        Source.of(version), () -> FormerNames.first(catalog, name, version.id()).path());
+        Source.of(version), () -> FormerNames.originalName(catalog, name, version.id()).path());
   }
 
   /// Traces job logs, the saved results of a job's individual tasks (kept pieces), and the parts of
@@ -106,7 +106,7 @@ record VersionScan(
     if (!log && !version.bucket().equals(BucketName.PIECES)) {
       return Optional.empty();
     }
-    Matcher id = OF_JOB.matcher(version.key().value());
+    Matcher id = JOB_ID_PREFIX.matcher(version.key().value());
     return id.lookingAt()
         ? results
             .job(JobId.parse(id.group()))
@@ -117,7 +117,7 @@ record VersionScan(
         : Optional.empty();
   }
 
-  private Optional<Derivation> asEqual(StoredVersion version) {
+  private Optional<Derivation> asEqualContent(StoredVersion version) {
     if (version.sizeBytes() == 0
         || version.bucket().equals(BucketName.LOGS)
         || (version.bucket().equals(BucketName.UPLOADS) && !CopySources.ofPart(version).isEmpty())
@@ -126,7 +126,7 @@ record VersionScan(
     }
     boolean local = DerivationClassifier.isLocalCopy(version.bucket(), Source.of(version));
     return classifier
-        .asLocal(local ? classifier.identicalContent().as(version) : Optional.empty())
+        .asLocal(local ? classifier.identicalContent().findMatch(version) : Optional.empty())
         .map(it -> it.because("the copy of a local input with the bytes of " + it.reason()))
         .or(() -> classifier.suspected(version));
   }

@@ -223,7 +223,7 @@ public final class FrontendService implements Access, AutoCloseable {
   }
 
   private boolean mayDestroy(Caller caller) {
-    return !accounts.disabledCapabilities().from(caller, Capability.DESTROY);
+    return !accounts.disabledCapabilities().isDisabledFor(caller, Capability.DESTROY);
   }
 
   private boolean mayDeny(Caller caller, S3Action action, KeyScope scope) {
@@ -406,7 +406,7 @@ public final class FrontendService implements Access, AutoCloseable {
   }
 
   public Registration keepSignIn(String node, Map<String, String> file) {
-    return accounts.keepSignIn(node, file, duties);
+    return accounts.startSignInChecks(node, file, duties);
   }
 
   @Override
@@ -445,7 +445,7 @@ public final class FrontendService implements Access, AutoCloseable {
   /// Sets the action that replaces the administrator token in the node's data directory when all
   /// credentials are revoked. A cluster doesn't need this, because its token changes with the
   /// master key.
-  public void homeTokenIsReplacedBy(Runnable replace) {
+  public void setHomeTokenReplacer(Runnable replace) {
     replaceHomeToken = replace;
   }
 
@@ -454,12 +454,12 @@ public final class FrontendService implements Access, AutoCloseable {
     s3.findBucketsWith(step);
   }
 
-  public void s3Speaks(Dialect dialect) {
+  public void setS3Dialect(Dialect dialect) {
     s3.setPolicyDialect(dialect);
   }
 
   /// Sets the S3 endpoint URL that is shown to users together with their access keys.
-  public void s3IsAt(URI endpoint) {
+  public void setS3Endpoint(URI endpoint) {
     s3Endpoint = endpoint.toString();
   }
 
@@ -486,7 +486,7 @@ public final class FrontendService implements Access, AutoCloseable {
     public <Q extends Record, A extends Record> A call(Operation<Q, A> operation, Q request) {
       A answer = guard.withRedactedErrors(caller, () -> handlers.call(caller, operation, request));
       if (!operation.method().equals("GET")) {
-        accounts.changed();
+        accounts.invalidateCaches();
       }
       return answer;
     }

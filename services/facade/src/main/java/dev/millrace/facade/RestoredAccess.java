@@ -39,7 +39,7 @@ public final class RestoredAccess {
   ///
   /// @param newest a catalog that contains every acknowledged change
   /// @return a notice for the operator
-  public Optional<String> takeFrom(Catalog newest) {
+  public Optional<String> copyAccessFrom(Catalog newest) {
     if (!has(newest, RestoredAccounts.KIND) && has(restored, RestoredAccounts.KIND)) {
       return suspend();
     }
@@ -49,7 +49,7 @@ public final class RestoredAccess {
         copy(newest, kind.name());
       }
     }
-    takeAuditLog(newest);
+    copyAuditLog(newest);
 
     return has(restored, RestoredAccounts.KIND)
         ? Optional.of(
@@ -62,30 +62,30 @@ public final class RestoredAccess {
   ///
   /// @return a notice for the operator
   public Optional<String> suspend() {
-    boolean any = has(restored, RestoredAccounts.KIND) || has(restored, "link");
-    RevokedKeys.note(restored);
+    boolean hasAccountsOrLinks = has(restored, RestoredAccounts.KIND) || has(restored, "link");
+    RevokedKeys.recordAll(restored);
     kinds.stream()
         .filter(kind ->
             kind.access() == Kind.Access.GRANTS && !kind.name().equals(RestoredBuckets.KIND))
         .forEach(this::deleteAll);
     RestoredAccounts.suspend(restored);
     List<String> notes = new ArrayList<>();
-    if (any) {
+    if (hasAccountsOrLinks) {
       notes.add(
           "recent access changes may be missing, so all sessions, tokens, access keys and links have been revoked, and all accounts are disabled: review them with 'millrace users ls', then run 'millrace users enable NAME'; 'millrace users keys' lists the access keys");
     }
-    List<String> closed = RestoredBuckets.suspend(restored);
-    if (!closed.isEmpty()) {
+    List<String> suspendedBuckets = RestoredBuckets.suspend(restored);
+    if (!suspendedBuckets.isEmpty()) {
       notes.add(
           "access granted by the policies and ACLs of these buckets has been disabled, but Deny statements still apply: "
-              + String.join(", ", closed));
+              + String.join(", ", suspendedBuckets));
     }
     return notes.stream().reduce((first, second) -> first + "; " + second);
   }
 
   /// Copies the audit log's hash chain either completely or not at all. A rebuilt catalog starts a
   /// new chain, which must not replace a longer log.
-  private void takeAuditLog(Catalog newest) {
+  private void copyAuditLog(Catalog newest) {
     long blocks = new AuditChain(new Records(newest)).length();
     if (blocks > 0 && blocks >= new AuditChain(new Records(restored)).length()) {
       Audit.kinds().forEach(this::deleteAll);

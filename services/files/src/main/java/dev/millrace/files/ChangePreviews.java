@@ -75,7 +75,7 @@ public final class ChangePreviews {
                 .versions()
                 .changedSince(KeyScope.of(request.bucket(), key), Optional.of(request.cutoff()));
     return new ChangedKeys(
-        limited(request.keys())
+        requireWithinLimit(request.keys())
             .filter(key -> rights.may(caller, Right.READ, request.bucket(), key.value()))
             .gather(
                 Gatherers.mapConcurrent(
@@ -86,7 +86,9 @@ public final class ChangePreviews {
 
   private Forecast forecast(Caller caller, Arrivals request) {
     List<Arrival> files =
-        limited(request.files()).filter(it -> permitted(caller, request.bucket(), it)).toList();
+        requireWithinLimit(request.files())
+            .filter(it -> permitted(caller, request.bucket(), it))
+            .toList();
     if (files.isEmpty()) {
       return new Forecast(List.of());
     }
@@ -111,7 +113,7 @@ public final class ChangePreviews {
     // Use the sources only if the caller can read them all. Otherwise the response would reveal who
     // can read a source that the caller can't.
     boolean readable =
-        limited(request.sources())
+        requireWithinLimit(request.sources())
             .allMatch(it -> rights.may(caller, Right.READ, it.bucket(), it.path()));
     return collect(
         caller,
@@ -153,7 +155,7 @@ public final class ChangePreviews {
             file.key().value());
   }
 
-  private static <T> Stream<T> limited(List<T> files) {
+  private static <T> Stream<T> requireWithinLimit(List<T> files) {
     if (files.size() > PreviewOperations.MAX_FILES) {
       throw new MillraceException(
           ErrorCode.TOO_LARGE,

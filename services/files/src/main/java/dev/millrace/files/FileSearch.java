@@ -38,7 +38,7 @@ import java.util.function.Supplier;
 /// Not thread-safe.
 public final class FileSearch {
   /// The time after which a step returns its matches so far, so that a page can display them.
-  private static final Duration STEP = Duration.ofMillis(400);
+  private static final Duration STEP_DURATION = Duration.ofMillis(400);
 
   private static final int HISTORY_ENTRIES = 100;
 
@@ -85,7 +85,7 @@ public final class FileSearch {
 
   private Found run(Supplier<List<Match>> shared) {
     boolean complete = scope.map(this::walk).orElseGet(this::walkBuckets);
-    if (complete && scope.isEmpty() && !inTrash()) {
+    if (complete && scope.isEmpty() && !searchesTrash()) {
       shared.get().stream()
           .filter(file -> query.matches(KeyPaths.name(file.path())) && request.accepts(file))
           .forEach(matches::add);
@@ -94,14 +94,14 @@ public final class FileSearch {
   }
 
   private boolean walkBuckets() {
-    String begun = position.substring(0, position.indexOf('/') + 1);
+    String resumeBucket = position.substring(0, position.indexOf('/') + 1);
     return files.buckets().stream()
         .filter(bucket -> !bucket.name().system())
         .map(bucket -> bucket.name() + "/")
-        .filter(place -> place.compareTo(begun) >= 0)
+        .filter(fullPath -> fullPath.compareTo(resumeBucket) >= 0)
         .sorted()
-        .allMatch(place ->
-            Failures.emptyOn(ErrorCode.NO_SUCH_BUCKET, () -> walk(KeyScope.parseFolder(place)))
+        .allMatch(fullPath ->
+            Failures.emptyOn(ErrorCode.NO_SUCH_BUCKET, () -> walk(KeyScope.parseFolder(fullPath)))
                 .orElse(true));
   }
 
@@ -119,12 +119,12 @@ public final class FileSearch {
     ListPage page = read(list);
     while (true) {
       long pageNanos = clock.nanoTime();
-      boolean hasTime = pageNanos - startNanos < STEP.toNanos();
+      boolean hasTime = pageNanos - startNanos < STEP_DURATION.toNanos();
       Optional<CompletableFuture<ListPage>> next =
           hasTime ? page.next().map(list::from).map(this::readAhead) : Optional.empty();
       for (Listed entry : page.entries()) {
         // Long patterns over long names can make one page take longer than a step.
-        if (matches.size() >= limit || clock.nanoTime() - pageNanos > STEP.toNanos()) {
+        if (matches.size() >= limit || clock.nanoTime() - pageNanos > STEP_DURATION.toNanos()) {
           // Wait for the read-ahead, because the catalog may be closed once this call has returned.
           next.ifPresent(FileSearch::await);
           return false;
@@ -132,7 +132,7 @@ public final class FileSearch {
         visit(base, bucket + entry.key().value(), entry);
       }
       if (next.isEmpty()) {
-        if (inTrash() && page.next().isPresent()) {
+        if (searchesTrash() && page.next().isPresent()) {
           // Even if the page contained no deleted files, the next step must start further on.
           position = bucket + page.next().get().key();
         }
@@ -142,12 +142,12 @@ public final class FileSearch {
     }
   }
 
-  private boolean inTrash() {
+  private boolean searchesTrash() {
     return request.deleted().orElse(false);
   }
 
   private ListPage read(ListRequest list) {
-    return inTrash() ? readTrash(list) : files.list(list);
+    return searchesTrash() ? readTrash(list) : files.list(list);
   }
 
   /// Reads a page of versions, and returns the delete marker of each file that is in the trash.
@@ -183,11 +183,11 @@ public final class FileSearch {
     }
   }
 
-  private void visit(String base, String place, Listed entry) {
-    String name = place.substring(base.length());
+  private void visit(String base, String fullPath, Listed entry) {
+    String name = fullPath.substring(base.length());
     List<String> paths =
-        query.matchesAlong(name, inTrash() ? "" : position.substring(base.length()));
-    if (inTrash() && !paths.isEmpty()) {
+        query.matchesAlong(name, searchesTrash() ? "" : position.substring(base.length()));
+    if (searchesTrash() && !paths.isEmpty()) {
       // A folder with deleted files may still exist, so its deleted files are reported instead.
       paths = List.of(name);
     }
@@ -202,6 +202,6 @@ public final class FileSearch {
         matches.add(match);
       }
     }
-    position = place;
+    position = fullPath;
   }
 }

@@ -55,8 +55,8 @@ public final class FileUses {
 
   public void addTo(Handlers handlers) {
     handlers.add(UseOperations.USES, this::uses);
-    handlers.add(UseOperations.FIND_SHARED, this::shared);
-    handlers.add(UseOperations.FIND_ANALYSES, this::analysed);
+    handlers.add(UseOperations.FIND_SHARED, this::findSharedPaths);
+    handlers.add(UseOperations.FIND_ANALYSES, this::findAnalyses);
   }
 
   private UseOperations.Uses uses(Caller caller, KeyScope scope) {
@@ -65,15 +65,15 @@ public final class FileUses {
     }
     List<FileLink> all = fileLinks.within(List.of(scope));
     List<Link> working =
-        links.working(caller, all.stream().filter(link -> !fileLinks.isDeleted(link)).toList());
-    List<Link> shown =
+        links.activeLinks(caller, all.stream().filter(link -> !fileLinks.isDeleted(link)).toList());
+    List<Link> visibleToCaller =
         working.stream()
             .filter(link ->
                 caller.administrator() || link.url().isPresent() || isOwnShare(caller, link))
             .toList();
     return new UseOperations.Uses(
-        shown,
-        working.size() - shown.size(),
+        visibleToCaller,
+        working.size() - visibleToCaller.size(),
         !all.isEmpty() || !fileAnalyses.within(scope).isEmpty());
   }
 
@@ -83,12 +83,12 @@ public final class FileUses {
         && caller.limit().isEmpty();
   }
 
-  private Paths shared(Caller caller, Paths request) {
-    List<Link> working = links.working(caller, fileLinks.to(readable(caller, request)));
+  private Paths findSharedPaths(Caller caller, Paths request) {
+    List<Link> working = links.activeLinks(caller, fileLinks.to(readable(caller, request)));
     return new Paths(request.bucket(), working.stream().map(Link::path).distinct().toList());
   }
 
-  private UseOperations.Analysed analysed(Caller caller, UseOperations.OfFiles request) {
+  private UseOperations.Analysed findAnalyses(Caller caller, UseOperations.OfFiles request) {
     Map<String, Analysis> byKey = new HashMap<>();
     for (KeyScope name :
         readable(

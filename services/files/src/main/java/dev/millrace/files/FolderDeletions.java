@@ -45,7 +45,7 @@ public final class FolderDeletions implements MoveParticipant {
     return List.of(KIND);
   }
 
-  void note(KeyScope folder, Period period) {
+  void recordDeletion(KeyScope folder, Period period) {
     if (folder.folder() && markers(folder).findAny().isPresent()) {
       records.change(KIND.put(folder.toString(), period));
     }
@@ -53,7 +53,7 @@ public final class FolderDeletions implements MoveParticipant {
 
   /// Returns the period of a folder's last deletion. The period is empty if the folder has no
   /// deleted files.
-  Period last(KeyScope folder) {
+  Period lastDeletion(KeyScope folder) {
     Optional<Listed> newest = markers(folder).max(Comparator.comparingLong(Listed::createdMillis));
     if (newest.isEmpty()) {
       return new Period(1, 0);

@@ -53,7 +53,7 @@ import java.util.stream.Gatherers;
 /// a key's versions. Thread-safe. See `docs/design/files.md`.
 public final class NameHistories {
   /// Concurrent lookups share a round trip to the catalog.
-  private static final int AT_ONCE = 32;
+  private static final int CONCURRENT_LOOKUPS = 32;
 
   private final Catalog catalog;
   private final Records records;
@@ -77,12 +77,12 @@ public final class NameHistories {
     handlers.add(HistoryOperations.FORECAST, this::forecast);
   }
 
-  private boolean reads(Caller caller, KeyScope name) {
+  private boolean mayRead(Caller caller, KeyScope name) {
     return rights.may(caller, Right.READ, name.bucket(), name.path());
   }
 
-  private String shown(Caller caller, KeyScope name) {
-    return reads(caller, name) ? name.toString() : "a location that you can't access";
+  private String displayName(Caller caller, KeyScope name) {
+    return mayRead(caller, name) ? name.toString() : "a location that you can't access";
   }
 
   private MovedKeys movedKeys(Caller caller, OfMoves request) {
@@ -101,7 +101,7 @@ public final class NameHistories {
             .map(it -> MoveRecord.decode(it.value()))
             .filter(it -> it.whole() && it.timeMillis() > request.sinceMillis())
             .map(it -> request.arrivals() ? it.to() : it.from())
-            .filter(it -> reads(caller, it))
+            .filter(it -> mayRead(caller, it))
             .map(it -> new ObjectKey(it.path()))
             .distinct()
             .limit(Limits.PAGE_ENTRIES)
@@ -117,10 +117,10 @@ public final class NameHistories {
         HistoryOperations.requireBatch(request.keys()).stream()
             .distinct()
             .map(key -> KeyScope.of(request.bucket(), key))
-            .filter(name -> reads(caller, name))
+            .filter(name -> mayRead(caller, name))
             .gather(
                 Gatherers.mapConcurrent(
-                    AT_ONCE,
+                    CONCURRENT_LOOKUPS,
                     name ->
                         Map.entry(
                             name.path(),
@@ -139,7 +139,8 @@ public final class NameHistories {
     Map<String, String> formerNames = new HashMap<>();
     for (Listed entry : history) {
       Optional.ofNullable(moved.get(entry.version()))
-          .ifPresent(from -> formerNames.put(entry.version().toString(), shown(caller, from)));
+          .ifPresent(
+              from -> formerNames.put(entry.version().toString(), displayName(caller, from)));
     }
     Map<String, HistoryGap> gaps = gaps(history, millis);
     List<Listed> later = history.stream().takeWhile(it -> it.createdMillis() > millis).toList();
@@ -173,13 +174,13 @@ public final class NameHistories {
                         MoveRecord.present(
                             catalog::query, ref(it.from(), it.versions().getFirst())))
                     .isEmpty())
-            .map(it -> shown(caller, it.from()))
+            .map(it -> displayName(caller, it.from()))
             .findFirst();
-    boolean misdated =
+    boolean datedInFuture =
         !later.isEmpty()
             && later.getLast().createdMillis() > clock.latestMillis() + Clock.TOLERANCE.toMillis();
     return new Past(
-        formerNames, departure(caller, name, history, millis), gaps, renamedFrom, misdated);
+        formerNames, departure(caller, name, history, millis), gaps, renamedFrom, datedInFuture);
   }
 
   /// Describes where the file that was called `name` at the time `millis` has moved. A whole move
@@ -194,29 +195,38 @@ public final class NameHistories {
     return move.map(trail::destination)
         .filter(to -> !to.equals(name))
         .map(to -> {
-          List<Listed> there = history(to);
+          List<Listed> destinationHistory = history(to);
           Map<VersionId, KeyScope> moved = trail.formerNames(to, millis);
-          Predicate<Listed> own = it -> name.equals(moved.get(it.version()));
-          Optional<Listed> then =
-              there.stream().filter(own).filter(it -> it.createdMillis() <= millis).findFirst();
-          List<Listed> above =
-              there.stream().takeWhile(it -> !then.equals(Optional.of(it))).toList();
+          Predicate<Listed> cameFromName = it -> name.equals(moved.get(it.version()));
+          Optional<Listed> entryAtTime =
+              destinationHistory.stream()
+                  .filter(cameFromName)
+                  .filter(it -> it.createdMillis() <= millis)
+                  .findFirst();
+          List<Listed> newerEntries =
+              destinationHistory.stream()
+                  .takeWhile(it -> !entryAtTime.equals(Optional.of(it)))
+                  .toList();
           // No gap is recorded for a version that was removed with its whole history, but its id
           // shows when it was created.
-          boolean gone =
-              gaps(then.isPresent() ? above : above.stream().filter(own).toList(), millis)
+          boolean wasDestroyed =
+              gaps(
+                          entryAtTime.isPresent()
+                              ? newerEntries
+                              : newerEntries.stream().filter(cameFromName).toList(),
+                          millis)
                       .values()
                       .stream()
                       .anyMatch(it -> it.contains(millis))
-                  || (there.stream().noneMatch(own)
+                  || (destinationHistory.stream().noneMatch(cameFromName)
                       && moved.entrySet().stream()
                           .anyMatch(it ->
                               it.getValue().equals(name) && isFromBefore(it.getKey(), millis)));
-          Optional<Listed> file = then.filter(it -> !it.deleteMarker() && !gone);
-          boolean readable = reads(caller, to);
+          Optional<Listed> file = entryAtTime.filter(it -> !it.deleteMarker() && !wasDestroyed);
+          boolean readable = mayRead(caller, to);
           return new Departure(
-              shown(caller, to),
-              gone || file.isPresent(),
+              displayName(caller, to),
+              wasDestroyed || file.isPresent(),
               readable ? file.map(it -> it.in(to.bucket())) : Optional.empty(),
               readable
                   && file.isPresent()
@@ -224,7 +234,7 @@ public final class NameHistories {
                       .limit(1)
                       .map(ContentTag::of)
                       .anyMatch(ContentTag.of(file.get())::equals),
-              above.stream()
+              newerEntries.stream()
                   .filter(it -> readable && it.storedMillis() > millis)
                   .map(Listed::version)
                   .toList());
@@ -268,7 +278,7 @@ public final class NameHistories {
   private Forecast forecast(Caller caller, Writes request) {
     List<Write> writes =
         HistoryOperations.requireBatch(request.writes()).stream()
-            .filter(it -> reads(caller, KeyScope.of(request.bucket(), it.key())))
+            .filter(it -> mayRead(caller, KeyScope.of(request.bucket(), it.key())))
             .filter(it ->
                 rights.may(
                     caller,
@@ -290,7 +300,7 @@ public final class NameHistories {
         }
         Optional<KeyScope> origin = write.source().map(it -> KeyScope.of(it.bucket(), it.key()));
         origin
-            .filter(it -> reads(caller, it))
+            .filter(it -> mayRead(caller, it))
             .flatMap(_ -> write.source())
             .flatMap(versions::find)
             .ifPresent(it -> forecast.put(write.key(), List.of(it.stored()), origin));

@@ -46,7 +46,7 @@ import java.util.stream.Stream;
 /// permanently. Thread-safe.
 public final class Trash {
   private static final int BATCH_KEYS = 500;
-  private static final int AT_ONCE = 16;
+  private static final int CONCURRENT_PURGES = 16;
 
   private enum Outcome {
     DESTROYED,
@@ -79,27 +79,29 @@ public final class Trash {
     handlers.addAction(
         TrashOperations.NOTE_DELETION,
         (caller, it) ->
-            deletable(caller, it.folders()).forEach(folder -> deletions.note(folder, it.period())));
+            requireDeletable(caller, it.folders())
+                .forEach(folder -> deletions.recordDeletion(folder, it.period())));
     handlers.add(
-        TrashOperations.LAST_DELETION, (caller, it) -> deletions.last(deletable(caller, it)));
+        TrashOperations.LAST_DELETION,
+        (caller, it) -> deletions.lastDeletion(requireDeletable(caller, it)));
     handlers.add(TrashOperations.PLAN_PURGE, this::plan);
     handlers.add(TrashOperations.PURGE, this::purge);
   }
 
-  private List<KeyScope> deletable(Caller caller, Paths paths) {
-    return FileUses.scopes(paths).stream().map(scope -> deletable(caller, scope)).toList();
+  private List<KeyScope> requireDeletable(Caller caller, Paths paths) {
+    return FileUses.scopes(paths).stream().map(scope -> requireDeletable(caller, scope)).toList();
   }
 
-  private KeyScope deletable(Caller caller, KeyScope scope) {
+  private KeyScope requireDeletable(Caller caller, KeyScope scope) {
     rights.require(caller, Right.DELETE, scope.bucket(), scope.path());
     return scope;
   }
 
   private LinkCount suspend(Caller caller, Paths paths) {
-    List<FileLink> affected = fileLinks.within(deletable(caller, paths));
-    List<LinkOperations.Link> working = links.working(caller, affected);
+    List<FileLink> affected = fileLinks.within(requireDeletable(caller, paths));
+    List<LinkOperations.Link> working = links.activeLinks(caller, affected);
     affected.forEach(fileLinks::suspend);
-    working.forEach(link -> note(caller, "suspend-link", link));
+    working.forEach(link -> auditLinkChange(caller, "suspend-link", link));
     return new LinkCount(links.count(working));
   }
 
@@ -109,7 +111,9 @@ public final class Trash {
     List<KeyScope> scopes =
         FileUses.scopes(paths).stream()
             .map(it ->
-                rights.may(caller, Right.READ, it.bucket(), it.path()) ? it : deletable(caller, it))
+                rights.may(caller, Right.READ, it.bucket(), it.path())
+                    ? it
+                    : requireDeletable(caller, it))
             .toList();
     List<KeyScope> above =
         scopes.stream().flatMap(it -> it.withAncestors().stream()).distinct().toList();
@@ -119,12 +123,12 @@ public final class Trash {
             .distinct()
             .toList();
     suspended.forEach(fileLinks::resume);
-    List<LinkOperations.Link> working = links.working(caller, suspended);
-    working.forEach(link -> note(caller, "resume-link", link));
+    List<LinkOperations.Link> working = links.activeLinks(caller, suspended);
+    working.forEach(link -> auditLinkChange(caller, "resume-link", link));
     return new LinkCount(links.count(working));
   }
 
-  private void note(Caller caller, String action, LinkOperations.Link link) {
+  private void auditLinkChange(Caller caller, String action, LinkOperations.Link link) {
     audit.record(caller, action, link.id() + " " + link.bucket() + "/" + link.path());
   }
 
@@ -137,7 +141,7 @@ public final class Trash {
 
   private PurgePlan plan(Caller caller, Paths paths) {
     var plan = new ChangePlan.Builder();
-    var deleted = new LongSummaryStatistics();
+    var deletionTimes = new LongSummaryStatistics();
     for (KeyScope scope : FileUses.scopes(paths)) {
       requirePurge(caller, scope);
       Bucket bucket = catalog.query(new CatalogQuery.GetBucket(scope.bucket()));
@@ -145,14 +149,14 @@ public final class Trash {
           .histories(scope, Optional.empty())
           .filter(it -> !it.trash().isEmpty())
           .forEach(history -> {
-            deleted.accept(deletedMillis(history));
+            deletionTimes.accept(deletedMillis(history));
             if (isFile(history)) {
               consequences(caller, bucket, history)
                   .forEach(it -> plan.add(it, bucket.name() + "/" + history.key()));
             }
           });
     }
-    return new PurgePlan(plan.build(), Math.max(0, deleted.getMax()));
+    return new PurgePlan(plan.build(), Math.max(0, deletionTimes.getMax()));
   }
 
   private List<Consequence> consequences(Caller caller, Bucket bucket, KeyHistory history) {
@@ -200,7 +204,7 @@ public final class Trash {
             .filter(it -> rights.may(caller, Right.DELETE, scope.bucket(), it.key().value()))
             .gather(
                 Gatherers.mapConcurrent(
-                    AT_ONCE,
+                    CONCURRENT_PURGES,
                     it -> {
                       Optional<Outcome> outcome =
                           unlessMissing(() -> origin.call(() -> purge(caller, scope.bucket(), it)));

@@ -31,7 +31,7 @@ import java.util.stream.Stream;
 /// searching the audit log. Audit entries are matched by version id, which doesn't change when a
 /// file is moved. Thread-safe. See decision 187.
 public record VersionAuthors(Catalog catalog, PermissionCheck rights, Audit audit) {
-  private static final String BY_LINK = "link-upload";
+  private static final String LINK_UPLOAD_ACTION = "link-upload";
 
   public void addTo(Handlers handlers) {
     handlers.add(HistoryOperations.AUTHORS, this::authors);
@@ -75,19 +75,19 @@ public record VersionAuthors(Catalog catalog, PermissionCheck rights, Audit audi
     }
     String id = "@" + file.id();
     String name = " " + file.bucket() + "/" + file.key();
-    return log.near(file.storedMillis(), it -> written(it).endsWith(id))
+    return log.near(file.storedMillis(), it -> writtenVersion(it).endsWith(id))
         .map(AuditEntry::user)
         .or(() ->
             log.near(
                     file.storedMillis(),
                     it ->
-                        it.action().equals(BY_LINK)
+                        it.action().equals(LINK_UPLOAD_ACTION)
                             && it.subject().endsWith(name)
                             && it.timeMillis() >= IdSource.millis(file.id().value()))
                 .map(_ -> "an upload link"));
   }
 
-  private static String written(AuditEntry entry) {
+  private static String writtenVersion(AuditEntry entry) {
     return switch (entry.action()) {
       case "put" -> entry.subject();
       case "copy", "restore" -> entry.target().orElse("");

@@ -37,13 +37,13 @@ public final class WriteForecast {
   private final RetentionForecast retention;
   private final Map<KeyScope, List<String>> links;
   private final boolean hasPolicy;
-  private final boolean replaces;
-  private final BiConsumer<Consequence, String> plan;
+  private final boolean replacesNullVersion;
+  private final BiConsumer<Consequence, String> onConsequence;
   private @Nullable FileReaderLookup readerLookup;
 
   public WriteForecast(
-      Catalog catalog, Bucket bucket, Clock clock, BiConsumer<Consequence, String> plan) {
-    this(catalog, bucket, clock, Optional.empty(), plan);
+      Catalog catalog, Bucket bucket, Clock clock, BiConsumer<Consequence, String> onConsequence) {
+    this(catalog, bucket, clock, Optional.empty(), onConsequence);
   }
 
   /// @param undoneMillis if a deletion is being undone, the time of that deletion. Only share links
@@ -53,9 +53,9 @@ public final class WriteForecast {
       Bucket bucket,
       Clock clock,
       Optional<Long> undoneMillis,
-      BiConsumer<Consequence, String> plan) {
+      BiConsumer<Consequence, String> onConsequence) {
     this.catalog = catalog;
-    this.replaces = bucket.settings().replaces();
+    this.replacesNullVersion = bucket.settings().replaces();
     this.bucket = bucket.name();
     this.nowMillis = clock.currentMillis();
     this.retention = new RetentionForecast(catalog, bucket, nowMillis);
@@ -64,7 +64,7 @@ public final class WriteForecast {
             .describeActiveLinks(bucket.name(), nowMillis, undoneMillis.orElse(0L));
     this.hasPolicy =
         undoneMillis.isEmpty() && new AccessRules(catalog, clock).mayAdmitOthers(bucket.name());
-    this.plan = plan;
+    this.onConsequence = onConsequence;
   }
 
   /// Adds the consequences of writing new versions of a key.
@@ -76,8 +76,9 @@ public final class WriteForecast {
     if (name.folder()) {
       return;
     }
-    retention.ofWrite(key, added.stream().map(it -> Version.of(it, nowMillis)).toList(), plan);
-    linksTo(name).forEach(it -> plan.accept(Consequence.GAINS, it));
+    retention.ofWrite(
+        key, added.stream().map(it -> Version.of(it, nowMillis)).toList(), onConsequence);
+    linksTo(name).forEach(it -> onConsequence.accept(Consequence.GAINS, it));
     if (!origin.equals(Optional.of(name))) {
       addReaders(name, origin);
       addPolicy();
@@ -94,7 +95,8 @@ public final class WriteForecast {
     if (retention.hasRules()) {
       // Don't warn that a copy in the source's own folder will expire: the same rules apply to
       // both, and the copy outlives the original.
-      boolean beside = KeyPaths.parent(name.toString()).equals(KeyPaths.parent(origin.toString()));
+      boolean inSameFolder =
+          KeyPaths.parent(name.toString()).equals(KeyPaths.parent(origin.toString()));
       versions
           .find(source)
           .ifPresent(it ->
@@ -102,20 +104,20 @@ public final class WriteForecast {
                   key,
                   List.of(Version.of(it.stored(), nowMillis)),
                   (what, text) -> {
-                    if (!beside || what != Consequence.EXPIRES) {
-                      plan.accept(what, text);
+                    if (!inSameFolder || what != Consequence.EXPIRES) {
+                      onConsequence.accept(what, text);
                     }
                   }));
     }
-    if (replaces
+    if (replacesNullVersion
         && versions.history(bucket, key).stream()
             .anyMatch(it -> it.nullVersion() && !it.deleteMarker())) {
-      plan.accept(Consequence.OVERWRITTEN, name.toString());
+      onConsequence.accept(Consequence.OVERWRITTEN, name.toString());
     }
     List<String> before = source.version().isEmpty() ? linksTo(origin).toList() : List.of();
     linksTo(name)
         .filter(it -> !before.contains(it))
-        .forEach(it -> plan.accept(Consequence.GAINS, it));
+        .forEach(it -> onConsequence.accept(Consequence.GAINS, it));
     addReaders(name, Optional.of(origin));
     addPolicy();
   }
@@ -131,12 +133,12 @@ public final class WriteForecast {
         List.of(
             new Version(
                 Optional.empty(), false, 0, nowMillis, nowMillis, () -> ObjectDetails.NONE)),
-        plan);
+        onConsequence);
     links.entrySet().stream()
         .filter(it -> it.getKey().covers(target) || target.covers(it.getKey()))
         .flatMap(it -> it.getValue().stream())
         .sorted()
-        .forEach(it -> plan.accept(Consequence.GAINS, it));
+        .forEach(it -> onConsequence.accept(Consequence.GAINS, it));
     for (Caller person : readerLookup().people()) {
       boolean reads =
           person.may(Right.READ, bucket, target.path())
@@ -147,7 +149,7 @@ public final class WriteForecast {
           && (sources.isEmpty()
               || !sources.stream()
                   .allMatch(it -> person.may(Right.READ, it.bucket(), it.path())))) {
-        plan.accept(Consequence.GAINS, person.name());
+        onConsequence.accept(Consequence.GAINS, person.name());
       }
     }
     addPolicy();
@@ -156,8 +158,8 @@ public final class WriteForecast {
   /// Adds the consequences of restoring a key from the trash. People with read permission gain
   /// nothing, because they can read the trash too.
   void undelete(ObjectKey key) {
-    retention.ofUndelete(key, plan);
-    linksTo(KeyScope.of(bucket, key)).forEach(it -> plan.accept(Consequence.GAINS, it));
+    retention.ofUndelete(key, onConsequence);
+    linksTo(KeyScope.of(bucket, key)).forEach(it -> onConsequence.accept(Consequence.GAINS, it));
     addPolicy();
   }
 
@@ -165,12 +167,13 @@ public final class WriteForecast {
     List<String> before = origin.map(readerLookup()::at).orElse(List.of());
     readerLookup().at(name).stream()
         .filter(it -> !before.contains(it))
-        .forEach(it -> plan.accept(Consequence.GAINS, it));
+        .forEach(it -> onConsequence.accept(Consequence.GAINS, it));
   }
 
   private void addPolicy() {
     if (hasPolicy) {
-      plan.accept(Consequence.GAINS, "anyone allowed by the policy or ACL of bucket " + bucket);
+      onConsequence.accept(
+          Consequence.GAINS, "anyone allowed by the policy or ACL of bucket " + bucket);
     }
   }
 
@@ -178,8 +181,8 @@ public final class WriteForecast {
     if (KeyScope.of(bucket, key).folder()) {
       return;
     }
-    retention.ofWrite(key, List.of(Version.markerAt(nowMillis)), plan);
-    linksTo(KeyScope.of(bucket, key)).forEach(it -> plan.accept(Consequence.LOSES, it));
+    retention.ofWrite(key, List.of(Version.markerAt(nowMillis)), onConsequence);
+    linksTo(KeyScope.of(bucket, key)).forEach(it -> onConsequence.accept(Consequence.LOSES, it));
   }
 
   private Stream<String> linksTo(KeyScope file) {

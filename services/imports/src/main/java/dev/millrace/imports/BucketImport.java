@@ -38,7 +38,7 @@ public final class BucketImport {
   private final BucketName bucket;
   private final Workers workers;
   private volatile boolean incomplete;
-  private volatile boolean anyKey;
+  private volatile boolean sourceHasKeys;
 
   /// Prepares to import the source bucket `name` into `bucket`, and queries the source for its
   /// versioning and lock settings.
@@ -65,26 +65,26 @@ public final class BucketImport {
                   new ImportOperations.ImportNeeds(
                       bucket, source.hasVersioning(), source.hasLocks()));
     }
-    boolean exists =
+    boolean existsInMillrace =
         run.writes()
             || run.target().files().buckets().stream().anyMatch(it -> it.name().equals(bucket));
     if (run.mode() != ImportRun.Mode.CHECK) {
-      forEachKey(exists, (_, key) -> key.repair());
+      forEachKey(existsInMillrace, (_, key) -> key.repair());
     }
     if (run.mode() != ImportRun.Mode.DRY_RUN) {
       forEachKey(
-          exists,
+          existsInMillrace,
           (name, key) -> key.difference().ifPresent(how -> run.listener().differs(name, how)));
     }
-    if (!anyKey && !source.listing().prefix().isEmpty()) {
+    if (!sourceHasKeys && !source.listing().prefix().isEmpty()) {
       source.omit(
           "files (the source has none under '%s': check the prefix)"
               .formatted(source.listing().prefix()));
     }
     var reader = new SettingsReader(source);
     SourceSettings settings = reader.read(bucket);
-    if (exists) {
-      carry(settings, reader.dialect(), new HashSet<>(reader.unknown()));
+    if (existsInMillrace) {
+      importSettings(settings, reader.dialect(), new HashSet<>(reader.unknown()));
     } else if (run.mode() == ImportRun.Mode.CHECK) {
       run.listener().differs(source.name(), "Millrace has no bucket '" + bucket + "': import it");
     }
@@ -92,7 +92,7 @@ public final class BucketImport {
 
   /// Visits the source's keys, and then the imported keys that exist only in Millrace. The source's
   /// keys are sorted here, because not every server lists them in order.
-  private void forEachKey(boolean exists, BiConsumer<String, KeyImport> action) {
+  private void forEachKey(boolean existsInMillrace, BiConsumer<String, KeyImport> action) {
     Comparator<String> order =
         Comparator.comparing(key -> key.getBytes(UTF_8), Arrays::compareUnsigned);
     try (var listed = new ExternalSort<>(order, new JsonCodec<>(String.class))) {
@@ -104,10 +104,10 @@ public final class BucketImport {
                   SourceKey::add,
                   key -> {
                     listed.add(key.key());
-                    anyKey = true;
+                    sourceHasKeys = true;
                     start.accept(() -> visit(key, action), key.largestBytes());
                   }));
-      if (!exists) {
+      if (!existsInMillrace) {
         return;
       }
       workers.runAll(start -> {
@@ -144,13 +144,13 @@ public final class BucketImport {
     }
   }
 
-  private void carry(
+  private void importSettings(
       SourceSettings settings, Optional<Dialect> dialect, Set<BucketSetting> skipped) {
     if (!settings.lifecycle().isEmpty() && (incomplete || !source.locksKnown())) {
       skipped.add(BucketSetting.LIFECYCLE_RULES);
       source.omit("lifecycle rules (they wait until all versions and their locks are imported)");
     }
-    boolean shared =
+    boolean hasOwnFiles =
         run.stored(bucket, "")
             .anyMatch(it -> !it.deleteMarker() && !CopyIds.isImported(it.version()));
     var request =
@@ -159,29 +159,30 @@ public final class BucketImport {
             source.name(),
             new String(RecordJson.bytes(settings), UTF_8),
             skipped,
-            shared,
+            hasOwnFiles,
             !run.writes(),
             dialect);
     ImportOperations.SettingDifferences found =
         run.target().call(ImportOperations.SET_SETTINGS, request);
     for (ImportOperations.SettingDifference difference : found.differences()) {
-      String what = SettingsReader.words(difference.setting());
+      String what = SettingsReader.displayName(difference.setting());
       difference
           .refusal()
-          .ifPresentOrElse(why -> source.omit(what + " (" + why + ")"), () -> outdated(what));
+          .ifPresentOrElse(
+              why -> source.omit(what + " (" + why + ")"), () -> reportOutdatedSetting(what));
     }
     if (source.hasVersioning() && !found.versions()) {
-      outdated("versioning");
+      reportOutdatedSetting("versioning");
     } else if (source.versioning().isPresent() && !source.hasVersioning() && found.versions()) {
       source.omit(
           "versioning state (it is off at the source, and can't be turned off in Millrace)");
     }
     if (source.hasLocks() && !found.locks()) {
-      outdated("object lock");
+      reportOutdatedSetting("object lock");
     }
   }
 
-  private void outdated(String setting) {
+  private void reportOutdatedSetting(String setting) {
     if (run.mode() == ImportRun.Mode.CHECK) {
       run.listener()
           .differs(source.name(), setting + ": not the same as at the source: import again");

@@ -71,13 +71,13 @@ final class KeyImport implements AutoCloseable {
   /// Applies the steps in order, and stops at the first failure. Nothing is removed until the key
   /// has all the source's versions.
   void repair() {
-    if (diff.blocked()) {
-      throw new MillraceException(ErrorCode.PRECONDITION_FAILED, blockage());
+    if (diff.wouldUndoLocalChange()) {
+      throw new MillraceException(ErrorCode.PRECONDITION_FAILED, explainLocalChange());
     }
-    diff.steps().forEachOrdered(step -> naming(step.version(), () -> take(step)));
+    diff.steps().forEachOrdered(step -> withVersionInErrors(step.version(), () -> applyStep(step)));
     diff.steps()
         .forEachOrdered(step ->
-            naming(
+            withVersionInErrors(
                 step.version(),
                 () ->
                     newDetails(step)
@@ -88,7 +88,7 @@ final class KeyImport implements AutoCloseable {
     removeSurplus();
   }
 
-  private String blockage() {
+  private String explainLocalChange() {
     HistoryEntry own = diff.current().orElseThrow();
     return "%s was not imported from this bucket, so it was kept: remove it with 'millrace rm --version %s', or choose another bucket with --to"
         .formatted(
@@ -98,7 +98,7 @@ final class KeyImport implements AutoCloseable {
             own.id());
   }
 
-  private void naming(ListedVersion version, Runnable work) {
+  private void withVersionInErrors(ListedVersion version, Runnable work) {
     run.listener().received(0);
     try {
       work.run();
@@ -110,7 +110,7 @@ final class KeyImport implements AutoCloseable {
     }
   }
 
-  private void take(VersionHistoryDiff.Step step) {
+  private void applyStep(VersionHistoryDiff.Step step) {
     if (!step.inPlace() && step.copy().isEmpty()) {
       add(step.version());
       return;
@@ -189,7 +189,7 @@ final class KeyImport implements AutoCloseable {
 
   private boolean mayRemove(VersionHistoryDiff.Surplus surplus) {
     HistoryEntry copy = surplus.copy();
-    if (protection(copy).isPresent()) {
+    if (reasonToKeep(copy).isPresent()) {
       return false;
     }
     if (surplus.superseded()) {
@@ -210,7 +210,7 @@ final class KeyImport implements AutoCloseable {
   }
 
   /// Returns the reason, with a remedy, if this run must not remove a copy.
-  private Optional<String> protection(HistoryEntry copy) {
+  private Optional<String> reasonToKeep(HistoryEntry copy) {
     String byHand = ": remove it with 'millrace rm --version'";
     if (copy.origin().isEmpty()) {
       return Optional.of("its origin is not recorded" + byHand);
@@ -232,8 +232,8 @@ final class KeyImport implements AutoCloseable {
   /// Returns the first difference, with its remedy. Tags and locks are compared only in check mode,
   /// because an import has just compared them.
   Optional<String> difference() {
-    if (diff.blocked()) {
-      return Optional.of(blockage());
+    if (diff.wouldUndoLocalChange()) {
+      return Optional.of(explainLocalChange());
     }
     if (run.mode() == ImportRun.Mode.CHECK) {
       diff.steps()
@@ -251,7 +251,7 @@ final class KeyImport implements AutoCloseable {
                 .map(VersionHistoryDiff.Surplus::copy)
                 .filter(it -> !isOwnHistory(it))
                 .findFirst()
-                .map(this::extra));
+                .map(this::explainSurplus));
   }
 
   private Optional<String> difference(VersionHistoryDiff.Step step) {
@@ -285,10 +285,10 @@ final class KeyImport implements AutoCloseable {
             .orElse(!source.listing().versioned());
   }
 
-  private String extra(HistoryEntry copy) {
+  private String explainSurplus(HistoryEntry copy) {
     return "the source does not list what Millrace has as version "
         + copy.id()
-        + protection(copy)
+        + reasonToKeep(copy)
             .map(why -> ", and " + why)
             .orElse(
                 run.mirror()

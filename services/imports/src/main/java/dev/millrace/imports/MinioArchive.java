@@ -69,9 +69,9 @@ public record MinioArchive(
       JsonNode groups = required("groups.json");
       JsonNode ofUsers = required("user_mappings.json");
       JsonNode ofGroups = required("group_mappings.json");
-      noteExternal("user", ofUsers, users);
-      noteExternal("group", ofGroups, groups);
-      entry("stsuser_mappings.json").ifPresent(it -> noteExternal("user", it, users));
+      reportExternalIdentities("user", ofUsers, users);
+      reportExternalIdentities("group", ofGroups, groups);
+      entry("stsuser_mappings.json").ifPresent(it -> reportExternalIdentities("user", it, users));
       JsonNode keys = required("svcaccts.json");
       return new MinioArchive(
           names(policies).map(name -> new SetPolicy(name, policies.path(name).toString())).toList(),
@@ -146,7 +146,7 @@ public record MinioArchive(
       return texts;
     }
 
-    private void noteExternal(String noun, JsonNode mappings, JsonNode known) {
+    private void reportExternalIdentities(String noun, JsonNode mappings, JsonNode known) {
       names(mappings)
           .filter(name -> !known.has(name))
           .forEach(name ->

@@ -40,14 +40,14 @@ final class SettingsReader {
   private final SourceBucket source;
   private final Set<BucketSetting> unknown = EnumSet.noneOf(BucketSetting.class);
 
-  private boolean ofMinio;
+  private boolean isMinio;
 
   SettingsReader(SourceBucket source) {
     this.source = source;
   }
 
   /// The name of a setting in messages.
-  static String words(BucketSetting setting) {
+  static String displayName(BucketSetting setting) {
     return setting.name().toLowerCase(Locale.ROOT).replace('_', ' ').replace("cors", "CORS");
   }
 
@@ -58,12 +58,12 @@ final class SettingsReader {
 
   /// Returns the dialect of the policy that [#read] found, or empty for the AWS dialect.
   Optional<Dialect> dialect() {
-    return ofMinio ? Optional.of(Dialect.MINIO) : Optional.empty();
+    return isMinio ? Optional.of(Dialect.MINIO) : Optional.empty();
   }
 
   /// Reads the settings, adapted to the bucket's name in Millrace.
   SourceSettings read(BucketName target) {
-    nameOthers();
+    reportUnsupportedSettings();
     return new SourceSettings(
         setting(BucketSetting.SUSPENDED_VERSIONING, source::versioning, this::suspended)
             .orElse(false),
@@ -100,12 +100,12 @@ final class SettingsReader {
   private <T> Optional<T> setting(
       BucketSetting setting, String parameter, String root, Function<XmlElement, T> parse) {
     return setting(
-        setting, () -> source.read(source.request(parameter), root, words(setting)), parse);
+        setting, () -> source.read(source.request(parameter), root, displayName(setting)), parse);
   }
 
   private <T> Optional<T> setting(
       BucketSetting setting, Supplier<Optional<XmlElement>> xml, Function<XmlElement, T> parse) {
-    Optional<T> value = attempt(words(setting), () -> xml.get().map(parse));
+    Optional<T> value = attempt(displayName(setting), () -> xml.get().map(parse));
     if (value.isEmpty()) {
       unknown.add(setting);
     }
@@ -155,8 +155,8 @@ final class SettingsReader {
 
   private Optional<String> policy(BucketName target) {
     BufferedResponse response = source.server().response(source.request("policy"));
-    ofMinio = response.ofMinio();
-    if (response.refused(it -> it.unset() || it.notImplemented())) {
+    isMinio = response.isFromMinio();
+    if (response.refused(it -> it.meansNotConfigured() || it.notImplemented())) {
       return Optional.empty();
     }
     String json = new String(response.body().toArray(), UTF_8).strip();
@@ -172,7 +172,7 @@ final class SettingsReader {
         json.replaceAll(
             "(?<=\"arn:aws:s3:::)" + Pattern.quote(source.name()) + "(?=[/\"\\\\])",
             target.value());
-    return ofMinio ? forAnonymous(renamed) : Optional.of(renamed);
+    return isMinio ? forAnonymous(renamed) : Optional.of(renamed);
   }
 
   /// Keeps only the statements that apply to everyone. MinIO applies a bucket policy only to
@@ -222,26 +222,27 @@ final class SettingsReader {
     return rules;
   }
 
-  private void nameOthers() {
+  private void reportUnsupportedSettings() {
     Predicate<XmlElement> any = xml -> !xml.children().isEmpty();
-    name("notifications", "notification", "NotificationConfiguration", any);
-    name("replication", "replication", "ReplicationConfiguration", any);
-    name("default encryption", "encryption", "ServerSideEncryptionConfiguration", any);
-    name("website", "website", "WebsiteConfiguration", any);
-    name("access logging", "logging", "BucketLoggingStatus", any);
-    name(
+    reportIfSet("notifications", "notification", "NotificationConfiguration", any);
+    reportIfSet("replication", "replication", "ReplicationConfiguration", any);
+    reportIfSet("default encryption", "encryption", "ServerSideEncryptionConfiguration", any);
+    reportIfSet("website", "website", "WebsiteConfiguration", any);
+    reportIfSet("access logging", "logging", "BucketLoggingStatus", any);
+    reportIfSet(
         "ACL of the bucket",
         "acl",
         "AccessControlPolicy",
         xml -> xml.all("AccessControlList").stream().anyMatch(it -> it.all("Grant").size() > 1));
-    name(
+    reportIfSet(
         "unfinished uploads",
         "uploads",
         "ListMultipartUploadsResult",
         xml -> !xml.all("Upload").isEmpty());
   }
 
-  private void name(String what, String parameter, String root, Predicate<XmlElement> isSet) {
+  private void reportIfSet(
+      String what, String parameter, String root, Predicate<XmlElement> isSet) {
     attempt(what, () -> source.read(source.request(parameter), root, what).filter(isSet))
         .ifPresent(_ -> source.omit(what));
   }

@@ -26,7 +26,7 @@ final class SourceBody extends BlockInput {
     this.server = server;
     this.request = Request.of("GET", bucket, version, Map.of());
     this.version = version;
-    this.reply = server.send(request).required();
+    this.reply = server.send(request).requireSuccess();
     this.headers = reply.headers();
     requireListedVersion();
   }
@@ -47,7 +47,7 @@ final class SourceBody extends BlockInput {
   private int readOnce(byte[] target, int at, int length) {
     if (broken) {
       broken = false;
-      reply = server.send(offset == 0 ? request : request.range(offset + "-")).required();
+      reply = server.send(offset == 0 ? request : request.range(offset + "-")).requireSuccess();
       requireListedVersion();
     }
     try {

@@ -24,7 +24,7 @@ import java.util.function.Consumer;
 final class SourceBucket {
   private final S3Client server;
   private final String name;
-  private final Consumer<String> omitted;
+  private final Consumer<String> omissionListener;
   private final Optional<XmlElement> versioning;
   private final Optional<XmlElement> objectLock;
   private final ObjectListing listing;
@@ -32,16 +32,17 @@ final class SourceBucket {
 
   /// Queries the bucket's versioning and object lock settings.
   ///
-  /// @param omitted receives a description of anything that can't be imported, possibly many times
-  SourceBucket(S3Client server, String name, String prefix, Consumer<String> omitted) {
+  /// @param omissionListener receives a description of anything that can't be imported, possibly
+  ///   many times
+  SourceBucket(S3Client server, String name, String prefix, Consumer<String> omissionListener) {
     this.server = server;
     this.name = name;
-    this.omitted = omitted;
+    this.omissionListener = omissionListener;
     this.versioning = read(request("versioning"), "VersioningConfiguration", "versioning state");
     boolean versioned =
         versioning
             .map(xml -> xml.text("Status").orElse("").matches("Enabled|Suspended"))
-            .orElseGet(() -> showsVersions(prefix));
+            .orElseGet(() -> listingHasVersions(prefix));
     this.listing =
         new ObjectListing(server::response, name, prefix, versioned && mayListVersions(prefix));
     this.objectLock =
@@ -51,7 +52,7 @@ final class SourceBucket {
     this.locksKnown = objectLock.isPresent();
   }
 
-  private boolean showsVersions(String prefix) {
+  private boolean listingHasVersions(String prefix) {
     return mayListVersions(prefix)
         && new ObjectListing(server::response, name, prefix, true)
             .entries()
@@ -112,7 +113,7 @@ final class SourceBucket {
   }
 
   void omit(String what) {
-    omitted.accept(what);
+    omissionListener.accept(what);
   }
 
   Request request(String setting) {
@@ -133,7 +134,7 @@ final class SourceBucket {
       return Optional.empty();
     }
     return Optional.of(
-        response.refused(it -> it.unset() || it.notImplemented())
+        response.refused(it -> it.meansNotConfigured() || it.notImplemented())
             ? empty(root)
             : response.read(root, xml -> xml));
   }

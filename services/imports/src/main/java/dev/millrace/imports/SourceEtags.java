@@ -22,9 +22,9 @@ final class SourceEtags {
   /// Finds the part sizes from which the ETag was computed. Returns empty if the ETag isn't based
   /// on MD5, or if the source doesn't report those sizes.
   ///
-  /// @param between called before each request, and may throw
+  /// @param beforeRequest called before each request, and may throw
   static Optional<Expected> of(
-      S3Client server, String bucket, ListedVersion version, Runnable between) {
+      S3Client server, String bucket, ListedVersion version, Runnable beforeRequest) {
     Matcher form = MD5.matcher(version.etag());
     if (!form.matches()) {
       return Optional.empty();
@@ -35,7 +35,7 @@ final class SourceEtags {
     }
     List<Long> sizes = new ArrayList<>();
     for (int number = 1; number <= count; number++) {
-      between.run();
+      beforeRequest.run();
       Reply part =
           server.send(
               Request.of("HEAD", bucket, version, Map.of("partNumber", Integer.toString(number))));

@@ -81,7 +81,7 @@ final class VersionHistoryDiff implements AutoCloseable {
                   .filter(it -> !imported.test(it) && (anyCopy || !it.deleteMarker()))
                   .isPresent();
       join(originals.sorted().iterator(), copies.sorted().iterator(), pairs);
-      order(
+      planSteps(
           pairs.sorted().iterator(),
           current.filter(it -> it.deleteMarker() && !imported.test(it)).isPresent());
     }
@@ -117,7 +117,7 @@ final class VersionHistoryDiff implements AutoCloseable {
     return copies.hasNext() ? copies.next() : null;
   }
 
-  private void order(Iterator<Pair> pairs, boolean deletedHere) {
+  private void planSteps(Iterator<Pair> pairs, boolean deletedInMillrace) {
     long depth = targetCount;
     long standIns = oldestStandIns;
     boolean inPlace = true;
@@ -127,7 +127,10 @@ final class VersionHistoryDiff implements AutoCloseable {
         inPlace &= pair.copy().get().depth() < depth;
         depth = pair.copy().get().depth();
         standIns = pair.copy().get().standIns();
-      } else if (pair.version().deleteMarker() && !pairs.hasNext() && deletedHere && depth > 0) {
+      } else if (pair.version().deleteMarker()
+          && !pairs.hasNext()
+          && deletedInMillrace
+          && depth > 0) {
         depth = 0;
         blocked = false;
       } else if (pair.version().deleteMarker() && standIns > 0) {
@@ -154,7 +157,7 @@ final class VersionHistoryDiff implements AutoCloseable {
   }
 
   /// Whether the steps would undo what someone has written or deleted in Millrace.
-  boolean blocked() {
+  boolean wouldUndoLocalChange() {
     return blocked;
   }
 

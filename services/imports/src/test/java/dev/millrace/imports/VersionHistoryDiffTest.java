@@ -70,7 +70,7 @@ final class VersionHistoryDiffTest {
     List<HistoryEntry> target = copiesOf(List.of(entry(0, false), entry(1, true)));
 
     try (VersionHistoryDiff diff = diff(List.of(entry(0, false), entry(2, false)), target)) {
-      assertThat(diff.blocked()).isTrue();
+      assertThat(diff.wouldUndoLocalChange()).isTrue();
     }
   }
 
@@ -136,7 +136,7 @@ final class VersionHistoryDiffTest {
   private static List<ListedVersion> missing(
       List<ListedVersion> source, List<HistoryEntry> target) {
     try (VersionHistoryDiff diff = diff(source, target)) {
-      assertThat(diff.blocked()).isFalse();
+      assertThat(diff.wouldUndoLocalChange()).isFalse();
       return diff.steps()
           .filter(it -> !it.inPlace())
           .map(VersionHistoryDiff.Step::version)

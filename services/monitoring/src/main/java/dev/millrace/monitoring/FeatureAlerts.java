@@ -16,21 +16,22 @@ import java.util.function.UnaryOperator;
 public final class FeatureAlerts {
   private FeatureAlerts() {}
 
-  /// Returns a function that adds these alerts to the ones that `rules` produces. Both functions
-  /// take the previously reported alerts and return the current ones. While the catalog is
-  /// unavailable, previously reported alerts are kept, so that the other alerts can still be sent.
-  public static UnaryOperator<Map<String, String>> and(
-      Catalog catalog, UnaryOperator<Map<String, String>> rules) {
-    return told -> {
-      Map<String, String> alerts = new TreeMap<>(rules.apply(told));
+  /// Returns a function that adds these alerts to the ones that `otherAlerts` produces. Both
+  /// functions take the previously reported alerts and return the current ones. While the catalog
+  /// is unavailable, previously reported alerts are kept, so that the other alerts can still be
+  /// sent.
+  public static UnaryOperator<Map<String, String>> addedTo(
+      Catalog catalog, UnaryOperator<Map<String, String>> otherAlerts) {
+    return previouslyReported -> {
+      Map<String, String> alerts = new TreeMap<>(otherAlerts.apply(previouslyReported));
       try {
-        alerts.putAll(new StoredQuotas(catalog).alerts(told));
+        alerts.putAll(new StoredQuotas(catalog).alerts(previouslyReported));
         alerts.putAll(new RuleRecords(new Records(catalog)).alerts());
         alerts.putAll(new EventHealth(catalog).alerts());
         alerts.putAll(DepartedUserCheck.alerts(new Records(catalog)));
       } catch (MillraceException e) {
         DutyRun.failed(e);
-        told.forEach(alerts::putIfAbsent);
+        previouslyReported.forEach(alerts::putIfAbsent);
       }
       return alerts;
     };

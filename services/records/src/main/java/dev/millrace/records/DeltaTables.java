@@ -83,7 +83,7 @@ public record DeltaTables(
       return Map.of();
     }
     Optional<DeltaSegment<Listed>> segment = DeltaSegment.of(root, log, DeltaTables::key);
-    Map<String, State> named = new HashMap<>();
+    Map<String, State> statesByKey = new HashMap<>();
     Set<String> usedFolders = new HashSet<>();
     Optional<State> refusal =
         replay(
@@ -95,24 +95,24 @@ public record DeltaTables(
                             .toList()),
                 root,
                 keys,
-                named,
+                statesByKey,
                 key -> usedFolders.add(DeltaNames.subfolder(root, key)))
             .or(() -> segment.isEmpty() ? Optional.of(State.UNKNOWN) : Optional.empty());
     for (String key : keys) {
       if (DeltaNames.isInUsualFolder(root, key)
           || usedFolders.contains(DeltaNames.subfolder(root, key))) {
         // A removal counts even if the rest of the log can't be used.
-        named.merge(
+        statesByKey.merge(
             key,
             refusal.orElse(State.ABSENT),
             (state, _) -> state == State.LIVE ? refusal.orElse(state) : state);
       } else if (refusal.equals(Optional.of(State.UNREADABLE))) {
-        named.put(key, State.UNREADABLE);
+        statesByKey.put(key, State.UNREADABLE);
       } else if (segment.filter(DeltaSegment::wholeHistory).isEmpty()) {
-        named.put(key, State.UNKNOWN);
+        statesByKey.put(key, State.UNKNOWN);
       }
     }
-    return named;
+    return statesByKey;
   }
 
   /// Replays a log backwards from its newest file, until it has found every key and every setting.
@@ -137,24 +137,25 @@ public record DeltaTables(
         cached.get().forEach(supported::putIfAbsent);
         continue;
       }
-      Map<String, State> named = new HashMap<>();
-      BiConsumer<String, State> note =
+      Map<String, State> statesByKey = new HashMap<>();
+      BiConsumer<String, State> recordAction =
           (key, state) -> {
             mentioned.accept(key);
             if (keys.contains(key)) {
-              named.merge(key, state, BinaryOperator.maxBy(Comparator.naturalOrder()));
+              statesByKey.merge(key, state, BinaryOperator.maxBy(Comparator.naturalOrder()));
             }
           };
-      Optional<DeltaActions> actions = reader.read(file.in(bucket), note);
+      Optional<DeltaActions> actions = reader.read(file.in(bucket), recordAction);
       if (actions.isEmpty()) {
         return Optional.of(State.UNREADABLE);
       }
       if (!foundAll
-          && !actions.get().sidecars().stream().allMatch(name -> readSidecar(root, name, note))) {
+          && !actions.get().sidecars().stream()
+              .allMatch(name -> readSidecar(root, name, recordAction))) {
         return Optional.of(State.UNKNOWN);
       }
       actions.get().supported().forEach(supported::putIfAbsent);
-      named.forEach(states::putIfAbsent);
+      statesByKey.forEach(states::putIfAbsent);
     }
     return supported.containsValue(false) ? Optional.of(State.UNSUPPORTED) : Optional.empty();
   }

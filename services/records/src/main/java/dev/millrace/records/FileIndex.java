@@ -37,7 +37,7 @@ public record FileIndex<T extends Record>(
     Function<T, List<String>> terms,
     UnaryOperator<T> completed) {
   /// The key of the marker entry that says that the index is complete. No term starts with it.
-  private static final String BUILT = "!";
+  private static final String BUILT_MARKER = "!";
 
   /// How many records are indexed concurrently. Concurrent changes share a catalog commit.
   private static final int AT_ONCE = 32;
@@ -62,7 +62,7 @@ public record FileIndex<T extends Record>(
   /// A cheap test of whether a search within the scope may find something. It parses no JSON.
   public static boolean mayFind(
       Records records, Kind<?> kind, Kind<Entry> entries, KeyScope scope) {
-    return records.any(entries, BUILT)
+    return records.any(entries, BUILT_MARKER)
         ? records.any(entries, within(scope))
         : records.any(kind, "");
   }
@@ -91,46 +91,46 @@ public record FileIndex<T extends Record>(
   }
 
   /// Finds the records that have a term starting with one of these prefixes.
-  public List<Row<T>> find(List<String> beginnings) {
+  public List<Row<T>> find(List<String> prefixes) {
     if (!records.any(kind, "")) {
       return List.of();
     }
-    if (!records.any(entries, BUILT) && !build()) {
+    if (!records.any(entries, BUILT_MARKER) && !build()) {
       return records.stream(kind, "")
           .map(this::complete)
-          .filter(row -> beginnings.stream().anyMatch(it -> matches(row, it)))
+          .filter(row -> prefixes.stream().anyMatch(it -> matches(row, it)))
           .toList();
     }
-    return beginnings.stream()
-        .flatMap(beginning ->
-            records.stream(entries, beginning)
+    return prefixes.stream()
+        .flatMap(prefix ->
+            records.stream(entries, prefix)
                 .map(entry -> entry.value().key())
                 .distinct()
                 .flatMap(key -> records.get(kind, key).stream())
                 .map(this::complete)
-                .filter(row -> matches(row, beginning)))
+                .filter(row -> matches(row, prefix)))
         .distinct()
         .toList();
   }
 
   /// Finds records by terms that every release has indexed, so the index needn't be built first.
-  /// The stream reads records lazily, and ends after `mostEntries` index entries.
-  public Stream<Row<T>> first(List<String> beginnings, int mostEntries) {
-    return beginnings.stream()
-        .flatMap(beginning -> records.stream(entries, beginning))
-        .limit(mostEntries)
+  /// The stream reads records lazily, and ends after `maxEntries` index entries.
+  public Stream<Row<T>> first(List<String> prefixes, int maxEntries) {
+    return prefixes.stream()
+        .flatMap(prefix -> records.stream(entries, prefix))
+        .limit(maxEntries)
         .map(entry -> entry.value().key())
         .distinct()
         .flatMap(key -> records.get(kind, key).stream())
-        .filter(row -> beginnings.stream().anyMatch(it -> matches(row, it)));
+        .filter(row -> prefixes.stream().anyMatch(it -> matches(row, it)));
   }
 
   private Row<T> complete(Row<T> row) {
     return new Row<>(row.key(), row.revision(), completed.apply(row.value()));
   }
 
-  private boolean matches(Row<T> row, String beginning) {
-    return terms.apply(row.value()).stream().anyMatch(term -> term.startsWith(beginning));
+  private boolean matches(Row<T> row, String prefix) {
+    return terms.apply(row.value()).stream().anyMatch(term -> term.startsWith(prefix));
   }
 
   /// Builds the index. Returns false if the catalog can't store it yet, or the disk is full.
@@ -141,13 +141,14 @@ public record FileIndex<T extends Record>(
           records.requireFormat(FeatureFormat.INDEXES);
           records.stream(kind, "")
               .gather(
-                  Gatherers.mapConcurrent(AT_ONCE, row -> Records.retrying(() -> enter(row.key()))))
+                  Gatherers.mapConcurrent(
+                      AT_ONCE, row -> Records.retrying(() -> reindex(row.key()))))
               .forEach(_ -> {});
-          records.change(entries.put(BUILT, new Entry("")));
+          records.change(entries.put(BUILT_MARKER, new Entry("")));
         });
   }
 
-  private Optional<Row<T>> enter(String key) {
+  private Optional<Row<T>> reindex(String key) {
     Optional<Row<T>> row = records.get(kind, key);
     row.ifPresent(it -> records.change(write(row, key, completed.apply(it.value()))));
     return row;

@@ -28,7 +28,7 @@ import java.util.function.BiFunction;
 public final class Handlers {
   /// The operations that a restricted token may call. The file commands need them, and each of them
   /// checks the caller's grants.
-  private static final Set<Operation<?, ?>> FOR_LIMITED =
+  private static final Set<Operation<?, ?>> ALLOWED_FOR_RESTRICTED_TOKENS =
       Set.of(
           AccountOperations.ME,
           AccountOperations.SIGN_OUT,
@@ -79,7 +79,7 @@ public final class Handlers {
   public <Q extends Record, A extends Record> A call(
       Caller caller, Operation<Q, A> operation, Q request) {
     operation.permission().check(caller, operation.name());
-    if (!FOR_LIMITED.contains(operation)) {
+    if (!ALLOWED_FOR_RESTRICTED_TOKENS.contains(operation)) {
       caller.requireUnlimited(operation.name());
     }
     var handler = Objects.requireNonNull(handlers.get(operation.name()), operation.name());

@@ -50,22 +50,22 @@ record AnalysisAction(
   private static final int MAX_JOBS = 32;
 
   @Override
-  public int mostFiles() {
+  public int maxFilesPerJob() {
     return 1;
   }
 
   @Override
-  public int mostJobs() {
+  public int maxConcurrentJobs() {
     return MAX_JOBS;
   }
 
   @Override
-  public boolean takes(ObjectKey key) {
+  public boolean isInput(ObjectKey key) {
     return scope.selects(key) && Recordings.isMain(KeyPaths.name(key.value()));
   }
 
   @Override
-  public boolean hasSets() {
+  public boolean hasCompanions() {
     return true;
   }
 
@@ -85,7 +85,7 @@ record AnalysisAction(
   }
 
   @Override
-  public void check() {
+  public void requireRunnable() {
     TemplateRecords.requireFormat(parts.records(), template);
     // Only the script needs checking here, because the rest of the template was checked when it was
     // parsed.
@@ -111,10 +111,10 @@ record AnalysisAction(
           "template: it has a script, and %s may not run commands: ask an administrator"
               .formatted(owner.name()));
     }
-    return files.stream().map(this::current).toList();
+    return files.stream().map(this::requireReadableVersion).toList();
   }
 
-  private ObjectRef current(ObjectRef file) {
+  private ObjectRef requireReadableVersion(ObjectRef file) {
     var found = parts.versions().find(file);
     if (found.isEmpty()
         || !parts.guard().may(owner, Right.READ, file.bucket(), file.key().value())) {
@@ -137,9 +137,9 @@ record AnalysisAction(
             .toList();
     String path = scope.path(queued.key());
     // A recording keeps the name of its result, unless an edit has changed the rule's folder.
-    boolean keeps = List.of(path, Recordings.nameOf(path)).contains(queued.output());
+    boolean keepsOutputName = List.of(path, Recordings.nameOf(path)).contains(queued.output());
     TrackedFile file =
-        queued.planned(companions, keeps ? queued.output() : outputName(queued.key()));
+        queued.planned(companions, keepsOutputName ? queued.output() : outputName(queued.key()));
     List<ObjectRef> inputs = new ArrayList<>(List.of(main.ref()));
     for (ObjectKey companion : companions) {
       Optional<StoredVersion> found = parts.versions().find(scope.current(companion));
@@ -159,14 +159,14 @@ record AnalysisAction(
   @Override
   public String outputName(ObjectKey key) {
     String stem = Recordings.nameOf(key.value());
-    boolean shared =
+    boolean nameCollides =
         StoredSource.under(parts.engine().files(), scope.bucket(), stem + ".").stream()
             .map(other -> other.ref().key())
             .anyMatch(other ->
                 !other.equals(key)
-                    && takes(other)
+                    && isInput(other)
                     && Recordings.nameOf(other.value()).equals(stem));
-    return shared ? scope.path(key) : Recordings.nameOf(scope.path(key));
+    return nameCollides ? scope.path(key) : Recordings.nameOf(scope.path(key));
   }
 
   private boolean isOutdated(JobId producer) {
@@ -189,7 +189,8 @@ record AnalysisAction(
   /// and the template's current script.
   private Optional<JobId> matchingReport(TrackedFile file, List<ObjectRef> inputs) {
     var report =
-        ObjectRef.current(scope.output().bucket(), new ObjectKey(result(file) + "/" + Report.FILE));
+        ObjectRef.current(
+            scope.output().bucket(), new ObjectKey(resultKey(file) + "/" + Report.FILE));
 
     return parts
         .versions()
@@ -221,7 +222,7 @@ record AnalysisAction(
   private boolean hasDeletionSince(TrackedFile file, long millis) {
     return parts
         .versions()
-        .list(new KeyScope(scope.output().bucket(), result(file) + "/"), true, Optional.empty())
+        .list(new KeyScope(scope.output().bucket(), resultKey(file) + "/"), true, Optional.empty())
         .anyMatch(it -> it.current() && it.deleteMarker() && it.createdMillis() > millis);
   }
 
@@ -236,7 +237,7 @@ record AnalysisAction(
             .toList();
     var request =
         new AnalysisOperations.Start(
-            scope.output().bucket(), new ObjectKey(result(file)), inputs, templateOf(file));
+            scope.output().bucket(), new ObjectKey(resultKey(file)), inputs, templateOf(file));
     var _ =
         parts
             .analyses()
@@ -280,14 +281,14 @@ record AnalysisAction(
   }
 
   private String templateOf(TrackedFile file) {
-    return TemplateJson.argument(template.forFile(place(file)));
+    return TemplateJson.argument(template.forFile(inputPath(file)));
   }
 
-  private String place(TrackedFile file) {
+  private String inputPath(TrackedFile file) {
     return scope.bucket() + "/" + file.input();
   }
 
-  private String result(TrackedFile file) {
+  private String resultKey(TrackedFile file) {
     return scope.output().path() + file.output();
   }
 }

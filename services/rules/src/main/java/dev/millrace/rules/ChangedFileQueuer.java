@@ -40,12 +40,12 @@ record ChangedFileQueuer(
     Caller owner) {
   /// The maximum number of feed pages and listing pages per step, so that jobs can start while a
   /// backlog is being read.
-  private static final int PAGES = 10;
+  private static final int MAX_PAGES_PER_STEP = 10;
 
   void run() {
     for (BucketName bucket : rule.buckets()) {
       int pages = 0;
-      while (pages < PAGES && readPage(bucket)) {
+      while (pages < MAX_PAGES_PER_STEP && readPage(bucket)) {
         pages++;
       }
       if (pages > 0) {
@@ -56,7 +56,9 @@ record ChangedFileQueuer(
     if (!software.equals(trackedFiles.progress().software())) {
       trackedFiles.commit(trackedFiles.progress().withSoftware(software).rescanning());
     }
-    for (int page = 0; page < PAGES && trackedFiles.progress().scanAfter().isPresent(); page++) {
+    for (int page = 0;
+        page < MAX_PAGES_PER_STEP && trackedFiles.progress().scanAfter().isPresent();
+        page++) {
       scanPage(trackedFiles.progress().scanAfter().orElseThrow());
     }
   }
@@ -81,9 +83,9 @@ record ChangedFileQueuer(
     List<FeedEntry> changes =
         batch.entries().stream().filter(entry -> scope.changesInput(bucket, entry)).toList();
     List<TrackedFile> files = new ArrayList<>();
-    RuleParts.lookUp(changes, this::changedBy).forEach(files::addAll);
-    if (action.hasSets()) {
-      RuleParts.lookUp(
+    RuleParts.lookUpConcurrently(changes, this::changedBy).forEach(files::addAll);
+    if (action.hasCompanions()) {
+      RuleParts.lookUpConcurrently(
               changes.stream().map(FeedEntry::key).distinct().toList(),
               key ->
                   trackedFiles
@@ -92,7 +94,7 @@ record ChangedFileQueuer(
                       .toList())
           .forEach(files::addAll);
     }
-    List<FeedEntry> written =
+    List<FeedEntry> outputChanges =
         batch.entries().stream()
             .filter(entry -> scope.changesOutput(bucket, entry))
             .filter(entry ->
@@ -100,17 +102,18 @@ record ChangedFileQueuer(
                     || trackedFiles.progress().jobs().stream()
                         .noneMatch(it -> wrote(it.job(), entry)))
             .toList();
-    RuleParts.lookUp(written, this::affectedBy).forEach(files::addAll);
+    RuleParts.lookUpConcurrently(outputChanges, this::affectedBy).forEach(files::addAll);
     queue(files);
     List<FeedEntry> commits =
         batch.entries().stream().filter(entry -> scope.commitsToInput(bucket, entry)).toList();
-    boolean followed = commits.isEmpty() || !rule.isQuery() || queueNamedIn(commits, bucket);
+    boolean deltaCommitsHandled =
+        commits.isEmpty() || !rule.isQuery() || queueDeltaChanges(commits, bucket);
     RuleProgress progress =
-        written.stream().anyMatch(entry -> entry.type().deletes())
-            ? trackedFiles.progress().withCohortDue()
+        outputChanges.stream().anyMatch(entry -> entry.type().deletes())
+            ? trackedFiles.progress().withSummaryOutdated()
             : trackedFiles.progress();
     trackedFiles.commit(
-        batch.missed() > 0 || !followed ? progress.rescanning() : progress,
+        batch.missed() > 0 || !deltaCommitsHandled ? progress.rescanning() : progress,
         List.of(Feed.advance(cursor, batch.end())));
     return true;
   }
@@ -118,15 +121,15 @@ record ChangedFileQueuer(
   /// Queues the files that commits of Delta tables add or remove.
   ///
   /// @return false when all files have to be checked instead
-  private boolean queueNamedIn(List<FeedEntry> commits, BucketName bucket) {
+  private boolean queueDeltaChanges(List<FeedEntry> commits, BucketName bucket) {
     Set<ObjectKey> named = new HashSet<>();
-    BiConsumer<String, DeltaTables.State> note =
+    BiConsumer<String, DeltaTables.State> collectKey =
         (key, _) ->
             Failures.emptyOn(Failures.USER_ERRORS, () -> new ObjectKey(key))
-                .filter(it -> named.size() < Limits.PAGE_ENTRIES && action.takes(it))
+                .filter(it -> named.size() < Limits.PAGE_ENTRIES && action.isInput(it))
                 .ifPresent(named::add);
     for (FeedEntry commit : commits) {
-      if (!parts.deltaTables(bucket).changes(commit.key(), note)
+      if (!parts.deltaTables(bucket).changes(commit.key(), collectKey)
           || named.size() == Limits.PAGE_ENTRIES) {
         return false;
       }
@@ -141,7 +144,7 @@ record ChangedFileQueuer(
 
   private List<TrackedFile> changedBy(FeedEntry entry) {
     ObjectKey key = entry.key();
-    if (!action.takes(key)) {
+    if (!action.isInput(key)) {
       return List.of();
     }
     if (!rule.options().eachVersion()) {
@@ -195,7 +198,7 @@ record ChangedFileQueuer(
     Set<ObjectKey> page = Set.copyOf(keys);
     Stream.concat(
             known.stream().filter(file -> page.contains(file.key())),
-            listed.stream().filter(page::contains).filter(action::takes).flatMap(this::filesOf))
+            listed.stream().filter(page::contains).filter(action::isInput).flatMap(this::filesOf))
         .gather(Gatherers.windowFixed(2 * Limits.PAGE_ENTRIES))
         .forEach(this::queue);
     trackedFiles.commit(
@@ -242,7 +245,7 @@ record ChangedFileQueuer(
   }
 
   private List<TrackedFileStore.Transition> transitions(List<TrackedFile> files) {
-    return RuleParts.lookUp(
+    return RuleParts.lookUpConcurrently(
         files,
         file -> {
           Optional<TrackedFile> known = trackedFiles.file(file.key());

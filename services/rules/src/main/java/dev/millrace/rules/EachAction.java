@@ -43,32 +43,32 @@ record EachAction(RuleParts parts, RuleScope scope, Caller owner, JobRequest pat
   private static final int MAX_JOBS = 8;
 
   @Override
-  public int mostFiles() {
+  public int maxFilesPerJob() {
     return CatalogCommand.PublishFiles.FILES / companions().groupSize();
   }
 
   @Override
-  public int mostJobs() {
+  public int maxConcurrentJobs() {
     return MAX_JOBS;
   }
 
   @Override
-  public boolean takes(ObjectKey key) {
+  public boolean isInput(ObjectKey key) {
     return scope.selects(key)
-        && !(hasSets() && companions().of(key.value()).isEmpty())
-        && !isUnnamedLog(key);
+        && !(hasCompanions() && companions().of(key.value()).isEmpty())
+        && !isUnrequestedDeltaFile(key);
   }
 
   /// Returns whether a key is one of a Delta table's internal files. A query rule skips these,
   /// unless its file selection asks for them.
-  private boolean isUnnamedLog(ObjectKey key) {
+  private boolean isUnrequestedDeltaFile(ObjectKey key) {
     return pattern.program().isQuery()
         && DeltaNames.isInternal(key.value())
         && !DeltaNames.isInternal(scope.selection().name());
   }
 
   @Override
-  public boolean hasSets() {
+  public boolean hasCompanions() {
     return !companions().isEmpty();
   }
 
@@ -103,7 +103,7 @@ record EachAction(RuleParts parts, RuleScope scope, Caller owner, JobRequest pat
   /// checked before its inputs are looked up, so this tests the program without the job ever being
   /// accepted.
   @Override
-  public void check() {
+  public void requireRunnable() {
     String absent = parts.ids().timeOrdered().toString();
     try {
       var _ =
@@ -139,7 +139,7 @@ record EachAction(RuleParts parts, RuleScope scope, Caller owner, JobRequest pat
     Optional<ObjectRef> archive = pattern.program().settings().environmentArchive();
     Optional<StoredVersion> current = archive.flatMap(parts.versions()::find);
     if (archive.isPresent() && current.isEmpty()) {
-      check(); // Blocks the rule with the error that a job would get.
+      requireRunnable(); // Blocks the rule with the error that a job would get.
     }
     Optional<String> version =
         current.flatMap(found -> ObjectRef.of(found).version()).map(String::valueOf);
@@ -212,7 +212,7 @@ record EachAction(RuleParts parts, RuleScope scope, Caller owner, JobRequest pat
                 .values());
     // An empty input shares another input's task, so task numbers then no longer map to inputs.
     if (inputs.size() > 1
-        && RuleParts.lookUp(
+        && RuleParts.lookUpConcurrently(
                 inputs,
                 input ->
                     parts.versions().find(input.main()).map(StoredVersion::sizeBytes).orElse(0L))

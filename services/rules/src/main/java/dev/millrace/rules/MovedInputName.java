@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 /// @param sinceMillis when the version was stored or got this name; the new value for
 ///   [TrackedFile#seenMillis]
 record MovedInputName(KeyScope name, Optional<Long> sinceMillis) {
-  private static final Comparator<MoveRecord> IN_TIME =
+  private static final Comparator<MoveRecord> CHRONOLOGICAL =
       Comparator.comparingLong(MoveRecord::timeMillis).thenComparingLong(MoveRecord::sequence);
 
   /// Returns the new name of an input, if it was moved.
@@ -30,14 +30,14 @@ record MovedInputName(KeyScope name, Optional<Long> sinceMillis) {
     MovedInputName found =
         file.seenMillis().isEmpty() || parts.versions().find(present).isPresent()
             ? new MovedInputName(KeyScope.of(present.bucket(), present.key()), file.seenMillis())
-            : withoutVersion(parts, old, file.version().get(), file.seenMillis().get());
+            : followByTime(parts, old, file.version().get(), file.seenMillis().get());
     return Optional.of(found).filter(it -> !it.name.equals(old));
   }
 
   /// Finds the new name when the version that the rule last saw has been replaced or destroyed, so
   /// that its id can't be followed. The moves are followed by time instead: any move away from the
   /// name after the version had it must have taken this file.
-  private static MovedInputName withoutVersion(
+  private static MovedInputName followByTime(
       RuleParts parts, KeyScope old, VersionId version, long seenMillis) {
     long sinceMillis =
         MoveRecord.arriving(parts.catalog()::query, old)
@@ -45,7 +45,9 @@ record MovedInputName(KeyScope name, Optional<Long> sinceMillis) {
             .mapToLong(MoveRecord::timeMillis)
             .reduce(seenMillis, Math::max);
     return Stream.iterate(
-            movesFrom(parts, old).filter(move -> move.timeMillis() > sinceMillis).min(IN_TIME),
+            movesFrom(parts, old)
+                .filter(move -> move.timeMillis() > sinceMillis)
+                .min(CHRONOLOGICAL),
             Optional::isPresent,
             last -> last.flatMap(move -> next(parts, move)))
         .flatMap(Optional::stream)
@@ -55,7 +57,9 @@ record MovedInputName(KeyScope name, Optional<Long> sinceMillis) {
   }
 
   private static Optional<MoveRecord> next(RuleParts parts, MoveRecord last) {
-    return movesFrom(parts, last.to()).filter(move -> IN_TIME.compare(move, last) > 0).min(IN_TIME);
+    return movesFrom(parts, last.to())
+        .filter(move -> CHRONOLOGICAL.compare(move, last) > 0)
+        .min(CHRONOLOGICAL);
   }
 
   private static Stream<MoveRecord> movesFrom(RuleParts parts, KeyScope name) {

@@ -67,12 +67,12 @@ final class OrphanedOutputs {
     return Optional.of(analysis.result().path().substring(scope.output().path().length()))
         .filter(folder -> !folder.isEmpty())
         .map(KeyPaths::stem)
-        .filter(output -> !isClaimed(output))
+        .filter(output -> !belongsToTrackedInput(output))
         .flatMap(output ->
             parts
                 .versions()
                 .computedBy(analysis.job())
-                .flatMap(spec -> sources.lastName(spec.inputs().getFirst()))
+                .flatMap(spec -> sources.nameAfterMovesAndRenames(spec.inputs().getFirst()))
                 .filter(recording -> !recording.bucket().system() && !scope.selects(recording))
                 .map(recording -> new MovedRecording(output, recording)));
   }
@@ -80,19 +80,19 @@ final class OrphanedOutputs {
   /// Lists the first page of outputs whose inputs were deleted, or were renamed and have another
   /// output.
   RuleOrphans list() {
-    return first(_ -> {});
+    return visitFirstPage(_ -> {});
   }
 
   /// Deletes the outputs that [#list] returns. Users' own files are kept.
   RuleOrphans prune(Files files) {
-    return first(file -> {
+    return visitFirstPage(file -> {
       var _ = unlessMissing(() -> files.delete(file.bucket(), file.key(), Optional.of(file.id())));
     });
   }
 
-  private RuleOrphans first(Consumer<StoredVersion> action) {
+  private RuleOrphans visitFirstPage(Consumer<StoredVersion> action) {
     Set<String> outputs = new LinkedHashSet<>();
-    boolean all =
+    boolean reachedEnd =
         parts
             .versions()
             .current(scope.output())
@@ -106,7 +106,7 @@ final class OrphanedOutputs {
               action.accept(file.version());
               return true;
             });
-    return new RuleOrphans(List.copyOf(outputs), !all);
+    return new RuleOrphans(List.copyOf(outputs), !reachedEnd);
   }
 
   /// Finds the orphans in one page of outputs. Inputs sort in nearly the same order as their
@@ -120,7 +120,7 @@ final class OrphanedOutputs {
             .takeWhile(file -> file.key().value().startsWith(scope.input().path()))
             .map(names::of)
             .collect(Collectors.toSet());
-    return RuleParts.lookUp(
+    return RuleParts.lookUpConcurrently(
             page.stream()
                 .filter(
                     file -> OutputNames.withFolders(path(file.key())).noneMatch(tracked::contains))
@@ -144,8 +144,9 @@ final class OrphanedOutputs {
 
   private boolean isOrphan(OutputSource source) {
     return couldBeOwn(source)
-        && sources.lastName(source.input()).stream().allMatch(name -> hasOtherOutput(name, source))
-        && !isClaimed(source.output());
+        && sources.nameAfterMovesAndRenames(source.input()).stream()
+            .allMatch(name -> hasOtherOutput(name, source))
+        && !belongsToTrackedInput(source.output());
   }
 
   private boolean hasOtherOutput(KeyScope input, OutputSource source) {
@@ -165,8 +166,8 @@ final class OrphanedOutputs {
             .isPresent();
   }
 
-  private boolean isClaimed(String output) {
-    return names.inputsOf(output).findAny().isPresent() || isOfNeighbour(output);
+  private boolean belongsToTrackedInput(String output) {
+    return names.inputsOf(output).findAny().isPresent() || belongsToAnotherRule(output);
   }
 
   /// Returns whether this rule could have produced an output. The recorded input name may predate a
@@ -187,7 +188,7 @@ final class OrphanedOutputs {
 
   /// Returns whether another rule tracks the output, or has a more specific output folder that
   /// contains it.
-  private boolean isOfNeighbour(String output) {
+  private boolean belongsToAnotherRule(String output) {
     String key = scope.output().path() + output;
     return neighbours.stream()
         .filter(other -> key.startsWith(other.scope().output().path()))

@@ -56,14 +56,15 @@ final class OutputMoves {
   /// are, because the rule no longer sees those files move.
   Stream<Renamed> outputsToMove() {
     return move.renames().stream()
-        .flatMap(rename -> wholeFolder(rename).map(Stream::of).orElseGet(() -> ofLeft(rename)));
+        .flatMap(rename ->
+            wholeFolder(rename).map(Stream::of).orElseGet(() -> renamesForFormerInputs(rename)));
   }
 
   /// Counts the outputs of files that have left the rule, for which the move found no new name.
   long leftBehind() {
     return move.renames().stream()
-        .filter(rename -> !goesAlong(folderOutside(rename.from())))
-        .flatMap(this::ofLeft)
+        .filter(rename -> !goesAlong(outputFolderForFormerInputs(rename.from())))
+        .flatMap(this::renamesForFormerInputs)
         .filter(output -> move.target(output.from()).isEmpty())
         .count();
   }
@@ -94,14 +95,14 @@ final class OutputMoves {
 
   /// Predicts the moves that [OutputRelocation] will make afterwards. They are derived from names
   /// alone, because a job may still store an output before then.
-  Stream<Move> later() {
+  Stream<Move> laterMoves() {
     Stream<Renamed> ofInputs =
         move.renames().stream()
             .filter(
                 it -> it.from().folder() ? scope.mayRead(it.from()) : ownership.isInput(it.from()))
             .filter(it -> !goesAlong(folderOf(it.from())))
-            .flatMap(rename -> eachFile(rename, this::ofInput));
-    return Stream.concat(ofInputs, move.renames().stream().flatMap(this::ofUnfollowed))
+            .flatMap(rename -> eachFile(rename, this::renamesForInput));
+    return Stream.concat(ofInputs, move.renames().stream().flatMap(this::renamesForPendingMoves))
         .filter(it -> !it.from().equals(it.to()) && move.target(it.from()).isEmpty())
         .gather(Gatherers.windowFixed(OutputRelocation.BATCH_OUTPUTS))
         .map(renames -> new Move(owner, renames, false, true, Optional.empty()));
@@ -115,18 +116,19 @@ final class OutputMoves {
   /// outputs.
   private Optional<KeyScope> folderOf(KeyScope folder) {
     return folder.folder() && !folder.covers(scope.input()) && scope.mayRead(folder)
-        ? amongOutputs(folder.path().substring(scope.input().path().length()))
-        : folderOutside(folder);
+        ? inOutputFolder(folder.path().substring(scope.input().path().length()))
+        : outputFolderForFormerInputs(folder);
   }
 
-  private Optional<KeyScope> folderOutside(KeyScope folder) {
+  private Optional<KeyScope> outputFolderForFormerInputs(KeyScope folder) {
     return folder.folder() && !folder.covers(scope.input())
-        ? amongOutputs(OutputOwnership.LEFT + ownership.pathOutside(folder))
+        ? inOutputFolder(OutputOwnership.MOVED_OUT_FOLDER + ownership.pathOutside(folder))
         : Optional.empty();
   }
 
-  private Optional<KeyScope> amongOutputs(String path) {
-    return unlessRefused(() -> new KeyScope(scope.output().bucket(), scope.output().path() + path));
+  private Optional<KeyScope> inOutputFolder(String path) {
+    return emptyOnPermanentError(
+        () -> new KeyScope(scope.output().bucket(), scope.output().path() + path));
   }
 
   /// Returns the rename of a whole output folder, if that is safe. The caller needs no permission
@@ -161,15 +163,16 @@ final class OutputMoves {
         .map(OutputSources.OutputSource::input);
   }
 
-  private Stream<Renamed> ofInput(Renamed file) {
+  private Stream<Renamed> renamesForInput(Renamed file) {
     return ownership.isInput(file.from())
-        ? outputVersions(file.from()).stream().flatMap(version -> places(file, version).stream())
+        ? outputVersions(file.from()).stream()
+            .flatMap(version -> outputRename(file, version).stream())
         : Stream.empty();
   }
 
   /// Returns the output renames for files that have already left the rule, but whose outputs the
   /// rule hasn't moved yet because it is blocked or busy.
-  private Stream<Renamed> ofUnfollowed(Renamed rename) {
+  private Stream<Renamed> renamesForPendingMoves(Renamed rename) {
     return MoveRecord.arriving(parts.catalog()::query, rename.from())
         .filter(it -> it.whole() && ownership.isInput(it.from()) && !ownership.isInput(it.to()))
         .filter(it ->
@@ -181,17 +184,19 @@ final class OutputMoves {
                 .filter(next -> next.name().equals(it.to()))
                 .isPresent())
         .map(it -> new Renamed(it.from(), it.to().moved(rename.from(), rename.to())))
-        .flatMap(this::ofInput);
+        .flatMap(this::renamesForInput);
   }
 
-  private Stream<Renamed> ofLeft(Renamed rename) {
+  private Stream<Renamed> renamesForFormerInputs(Renamed rename) {
     Optional<KeyScope> area =
-        rename.from().folder() ? folderOutside(rename.from()) : amongOutputs(OutputOwnership.LEFT);
+        rename.from().folder()
+            ? outputFolderForFormerInputs(rename.from())
+            : inOutputFolder(OutputOwnership.MOVED_OUT_FOLDER);
     return area.filter(it -> !versions.isVacant(it)).stream()
-        .flatMap(_ -> eachFile(rename, this::ofLeftFile));
+        .flatMap(_ -> eachFile(rename, this::renamesForFormerInput));
   }
 
-  private Stream<Renamed> ofLeftFile(Renamed file) {
+  private Stream<Renamed> renamesForFormerInput(Renamed file) {
     if (ownership.isInput(file.from())
         || (move.skips() && versions.current(file.to()).findAny().isPresent())) {
       return Stream.empty();
@@ -205,7 +210,7 @@ final class OutputMoves {
             .collect(Collectors.toSet());
     return outputVersions(file.from()).stream()
         .flatMap(version ->
-            places(file, version)
+            outputRename(file, version)
                 .flatMap(it -> find(it, version.map(Set::of).orElse(own)))
                 .stream());
   }
@@ -231,7 +236,7 @@ final class OutputMoves {
   private static Stream<KeyScope> numbered(KeyScope place) {
     return Stream.iterate(1, number -> number + 1)
         .map(number ->
-            unlessRefused(
+            emptyOnPermanentError(
                 () -> new KeyScope(place.bucket(), KeyPaths.numbered(place.path(), number))))
         .takeWhile(Optional::isPresent)
         .flatMap(Optional::stream);
@@ -247,16 +252,17 @@ final class OutputMoves {
     return each.isEmpty() ? List.of(Optional.empty()) : each;
   }
 
-  private Optional<Renamed> places(Renamed file, Optional<VersionId> version) {
-    return unlessRefused(() -> new Renamed(place(file.from(), version), place(file.to(), version)));
+  private Optional<Renamed> outputRename(Renamed file, Optional<VersionId> version) {
+    return emptyOnPermanentError(() ->
+        new Renamed(outputLocation(file.from(), version), outputLocation(file.to(), version)));
   }
 
-  private KeyScope place(KeyScope file, Optional<VersionId> version) {
+  private KeyScope outputLocation(KeyScope file, Optional<VersionId> version) {
     var key = new ObjectKey(file.path());
     String name =
         ownership.nameOf(
             file.bucket(), version.map(id -> TrackedFile.of(key, id)).orElse(TrackedFile.of(key)));
-    return unlessRefused(() -> ownership.place(name))
+    return emptyOnPermanentError(() -> ownership.outputLocation(name))
         .orElseGet(() -> new KeyScope(scope.output().bucket(), scope.output().path() + name));
   }
 
@@ -278,12 +284,12 @@ final class OutputMoves {
   private static <T> Stream<T> lookUp(Stream<Listed> files, Function<Listed, T> query) {
     return files
         .gather(Gatherers.windowFixed(Limits.PAGE_ENTRIES))
-        .flatMap(page -> RuleParts.lookUp(page, query).stream());
+        .flatMap(page -> RuleParts.lookUpConcurrently(page, query).stream());
   }
 
   /// Runs a call, and returns empty on a permanent error. Neither an output name that is too long
   /// nor a missing program may stop a move.
-  private static <T> Optional<T> unlessRefused(Supplier<T> call) {
+  private static <T> Optional<T> emptyOnPermanentError(Supplier<T> call) {
     try {
       return Optional.of(call.get());
     } catch (MillraceException e) {

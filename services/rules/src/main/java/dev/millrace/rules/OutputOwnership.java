@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 /// `docs/design/programs.md`.
 final class OutputOwnership {
   /// The subfolder for the outputs of inputs that were moved out of the rule's scope.
-  static final String LEFT = "moved/";
+  static final String MOVED_OUT_FOLDER = "moved/";
 
   private final RuleParts parts;
   private final StoredRule rule;
@@ -41,7 +41,7 @@ final class OutputOwnership {
   private final OutputSources sources;
 
   // Both are loaded lazily, because most rounds process no files.
-  private volatile @Nullable Boolean folders;
+  private volatile @Nullable Boolean outputsAreFolders;
   private volatile @Nullable List<OutputNames> neighbours;
 
   OutputOwnership(
@@ -73,22 +73,22 @@ final class OutputOwnership {
   }
 
   boolean areFolders() {
-    Boolean known = folders;
+    Boolean known = outputsAreFolders;
     if (known == null) {
       known = action.writesFolders();
-      folders = known;
+      outputsAreFolders = known;
     }
     return known;
   }
 
   /// Returns the full location of an output, given its path relative to the output folder.
-  KeyScope place(String output) {
+  KeyScope outputLocation(String output) {
     return new KeyScope(
         scope.output().bucket(), scope.output().path() + output + (areFolders() ? "/" : ""));
   }
 
   boolean isInput(KeyScope file) {
-    return file.bucket().equals(scope.bucket()) && action.takes(new ObjectKey(file.path()));
+    return file.bucket().equals(scope.bucket()) && action.isInput(new ObjectKey(file.path()));
   }
 
   /// Returns the output path for a file that was moved to its current name, either inside or
@@ -98,7 +98,7 @@ final class OutputOwnership {
       return action.outputName(file.key());
     }
     String path = pathOutside(KeyScope.of(bucket, file.key()));
-    return LEFT
+    return MOVED_OUT_FOLDER
         + names
             .program()
             .map(it -> EachNames.output(it, path))
@@ -137,7 +137,7 @@ final class OutputOwnership {
   /// Returns whether `mv` has renamed an input to something that the rule doesn't select.
   boolean wasMovedOut(TrackedFile file) {
     return sources
-        .lastName(new ObjectRef(scope.bucket(), file.input(), file.version()))
+        .nameAfterMovesAndRenames(new ObjectRef(scope.bucket(), file.input(), file.version()))
         .filter(name -> !scope.selects(name))
         .isPresent();
   }
@@ -184,7 +184,7 @@ final class OutputOwnership {
 
   /// Describes another input or rule that has produced this output or is producing it.
   private Optional<String> competingProducer(TrackedFile file, List<StoredVersion> present) {
-    Predicate<TrackedFile> holds =
+    Predicate<TrackedFile> ownsOutput =
         other ->
             other.inJob()
                 || (other.producer().isPresent()
@@ -196,14 +196,14 @@ final class OutputOwnership {
             names
                 .inputsOf(output)
                 .filter(other -> !other.key().equals(file.key()))
-                .filter(holds)
+                .filter(ownsOutput)
                 .map(OutputOwnership::belongsTo),
             neighbours().stream()
                 .filter(other -> key.startsWith(other.scope().output().path()))
                 .filter(other ->
                     other
                         .inputsOf(key.substring(other.scope().output().path().length()))
-                        .anyMatch(holds))
+                        .anyMatch(ownsOutput))
                 .map(other ->
                     "the rule " + other.rule() + ": give one of the rules another output folder"))
         .findFirst();
@@ -228,14 +228,14 @@ final class OutputOwnership {
                 || RuleViews.describe(source.program())
                     .equals(RuleViews.describe(action.program(file))))
         .filter(source ->
-            sources.presentName(source.input()).stream()
+            sources.nameAfterMoves(source.input()).stream()
                 .allMatch(KeyScope.of(scope.bucket(), file.input())::equals))
         .isPresent();
   }
 
   private boolean isMadeOf(OutputSource source, TrackedFile file) {
     return sources
-        .presentName(source.input())
+        .nameAfterMoves(source.input())
         .equals(Optional.of(KeyScope.of(scope.bucket(), file.input())));
   }
 
@@ -267,7 +267,7 @@ final class OutputOwnership {
     if (output.isEmpty()) {
       return Stream.empty();
     }
-    KeyScope place = place(output);
+    KeyScope place = outputLocation(output);
     return parts
         .versions()
         .current(place)

@@ -61,11 +61,13 @@ final class OutputRelocation {
   /// @return whether any had been moved
   boolean follow(List<TrackedFile> files) {
     List<Moved> all =
-        RuleParts.lookUp(files, this::moved).stream().flatMap(Optional::stream).toList();
+        RuleParts.lookUpConcurrently(files, this::detectMove).stream()
+            .flatMap(Optional::stream)
+            .toList();
     for (Moved moved : all) {
       if (!moved.file().inJob()) {
         add(moved);
-      } else if (action.takes(moved.file().input()) && staysInput(moved)) {
+      } else if (action.isInput(moved.file().input()) && staysInput(moved)) {
         postponed.add(moved.successor().key());
       }
     }
@@ -81,11 +83,11 @@ final class OutputRelocation {
 
   /// Detects whether a file was moved. Records from release 0.3 have no version, so it is taken
   /// from the output.
-  private Optional<Moved> moved(TrackedFile stored) {
+  private Optional<Moved> detectMove(TrackedFile stored) {
     TrackedFile file =
         stored.version().isEmpty()
                 && stored.state() == TrackedFile.State.DONE
-                && action.takes(stored.input())
+                && action.isInput(stored.input())
             ? ownership.withSource(stored)
             : stored;
     return MovedInputName.of(parts, scope.bucket(), file)
@@ -114,7 +116,7 @@ final class OutputRelocation {
     }
     // If the old name isn't an input, the rule's whole folder was moved, and the relative paths are
     // unchanged.
-    boolean tracked = action.takes(file.input());
+    boolean tracked = action.isInput(file.input());
     String output = tracked ? ownership.nameOf(moved.to().bucket(), successor) : file.output();
     boolean inPlace =
         !tracked || file.producer().isEmpty() || moveOutput(file, output, staysInput(moved));
@@ -142,27 +144,27 @@ final class OutputRelocation {
   /// Adds the move of an output to the batch. If the new name is taken, a number is appended.
   ///
   /// @return whether the output gets the requested name
-  private boolean moveOutput(TrackedFile file, String output, boolean mayStay) {
-    KeyScope from = ownership.place(ownership.names().of(file));
+  private boolean moveOutput(TrackedFile file, String output, boolean stillAnInput) {
+    KeyScope from = ownership.outputLocation(ownership.names().of(file));
     try {
-      KeyScope wanted = ownership.place(output);
-      if (from.equals(wanted) && mayStay) {
+      KeyScope destination = ownership.outputLocation(output);
+      if (from.equals(destination) && stillAnInput) {
         return true;
       }
-      if (renames.stream().anyMatch(it -> touches(it, from) || touches(it, wanted))) {
+      if (renames.stream().anyMatch(it -> touches(it, from) || touches(it, destination))) {
         flush();
       }
       if (!ownership.exists(file)) {
         return true;
       }
-      KeyScope to = wanted;
+      KeyScope to = destination;
       for (int number = 2; isTaken(to); number++) {
-        to = new KeyScope(wanted.bucket(), KeyPaths.numbered(wanted.path(), number));
+        to = new KeyScope(destination.bucket(), KeyPaths.numbered(destination.path(), number));
       }
       renames.add(new Renamed(from, to));
-      return to.equals(wanted);
+      return to.equals(destination);
     } catch (MillraceException e) {
-      noteRefusal(e);
+      logOrRethrow(e);
       return false;
     }
   }
@@ -196,14 +198,14 @@ final class OutputRelocation {
       var _ = parts.moves().moveNow(owner, some);
       return true;
     } catch (MillraceException e) {
-      noteRefusal(e);
+      logOrRethrow(e);
       return false;
     }
   }
 
   /// Logs that an output can't be moved, for example because it is locked. It stays in place, and
   /// [OutputOwnership#claim] stops the next file with that name from overwriting it.
-  private void noteRefusal(MillraceException failure) {
+  private void logOrRethrow(MillraceException failure) {
     if (RuleDispatcher.isTransient(failure) || failure.code() == ErrorCode.PRECONDITION_FAILED) {
       throw failure;
     }

@@ -70,26 +70,26 @@ final class OutputSources {
 
   /// Returns the source of a file that may have been moved since it was made.
   Optional<OutputSource> of(StoredVersion file) {
-    return madeAs(file, firstName(file));
+    return ofOriginalName(file, originalName(file));
   }
 
   /// Returns the source of a file, or empty if the file still has its original name.
   Optional<OutputSource> ofMoved(StoredVersion file) {
-    return Optional.of(firstName(file))
+    return Optional.of(originalName(file))
         .filter(name -> !name.equals(KeyScope.of(file.bucket(), file.key())))
-        .flatMap(name -> madeAs(file, name));
+        .flatMap(name -> ofOriginalName(file, name));
   }
 
   /// Returns the source of a file that was originally stored as `name`. The rule's output folder
   /// may have been different then, so each parent folder of `name` is tried as the output folder.
-  private Optional<OutputSource> madeAs(StoredVersion file, KeyScope name) {
+  private Optional<OutputSource> ofOriginalName(StoredVersion file, KeyScope name) {
     return name.withAncestors().reversed().stream()
         .filter(KeyScope::folder)
         .flatMap(folder -> of(file, name.path().substring(folder.path().length())).stream())
         .findFirst();
   }
 
-  private KeyScope firstName(StoredVersion file) {
+  private KeyScope originalName(StoredVersion file) {
     KeyScope name = KeyScope.of(file.bucket(), file.key());
     for (Set<KeyScope> seen = new HashSet<>(); seen.add(name); ) {
       name =
@@ -114,13 +114,13 @@ final class OutputSources {
 
   /// Returns an input's current name, following only moves that took the file's whole history.
   /// Returns empty if the file is deleted.
-  Optional<KeyScope> presentName(ObjectRef input) {
+  Optional<KeyScope> nameAfterMoves(ObjectRef input) {
     return existing(MoveRecord.present(parts.catalog()::query, input));
   }
 
   /// Returns an input's current name, also following renames by `mv` and the mount. Those copy one
   /// version to the new name, and the output doesn't move with it.
-  Optional<KeyScope> lastName(ObjectRef input) {
+  Optional<KeyScope> nameAfterMovesAndRenames(ObjectRef input) {
     ObjectRef last = input;
     for (Optional<ObjectRef> next = Optional.of(input); next.isPresent(); next = renamed(last)) {
       last = MoveRecord.present(parts.catalog()::query, next.get());

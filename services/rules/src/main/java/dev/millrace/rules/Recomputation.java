@@ -23,7 +23,7 @@ record Recomputation(
   }
 
   /// The backlog takes at most a quarter of a rule's jobs.
-  private static final int JOB_SHARE = 4;
+  private static final int JOB_SHARE_DIVISOR = 4;
 
   private static final int MAX_FILES_PER_JOB = 16;
   private static final int MAX_CHECKED_FILES = 200;
@@ -31,9 +31,9 @@ record Recomputation(
   /// How long to recompute before pausing. `cohort.csv` is written only while the rule is idle, so
   /// it needs these pauses. A large table takes longer to write, so the interval grows with the
   /// number of files.
-  private static final long STRETCH_MILLIS = 30_000;
+  private static final long PAUSE_INTERVAL_MILLIS = 30_000;
 
-  private static final long STRETCH_MILLIS_PER_FILE = 10;
+  private static final long PAUSE_INTERVAL_MILLIS_PER_FILE = 10;
 
   /// Whether any output may still be outdated.
   boolean isPending() {
@@ -57,7 +57,7 @@ record Recomputation(
     if (next.outcomes() == 0) {
       trackedFiles.commit(next);
     } else if (action instanceof SummaryAction) {
-      trackedFiles.commit(next.withCohortDue());
+      trackedFiles.commit(next.withSummaryOutdated());
     } else {
       if (rule.summarizes()) {
         new SummaryWriter(parts, rule).writeNow(trackedFiles);
@@ -69,7 +69,7 @@ record Recomputation(
   /// Queues the next outdated files, unless the rule has more urgent work.
   void advance() {
     RuleProgress progress = trackedFiles.progress();
-    int freeJobs = action.mostJobs() / JOB_SHARE - progress.jobs().size();
+    int freeJobs = action.maxConcurrentJobs() / JOB_SHARE_DIVISOR - progress.jobs().size();
     Cursor cursor = progress.recomputing().orElse(null);
     if (cursor == null
         || freeJobs <= 0
@@ -78,17 +78,20 @@ record Recomputation(
       return;
     }
     long now = parts.clock().currentMillis();
-    boolean stretchOver =
+    boolean pauseDue =
         Math.abs(now - cursor.resumedMillis())
-            > STRETCH_MILLIS + STRETCH_MILLIS_PER_FILE * progress.count(TrackedFile.State.DONE);
-    if (stretchOver && new SummaryWriter(parts, rule).isDue(progress)) {
+            > PAUSE_INTERVAL_MILLIS
+                + PAUSE_INTERVAL_MILLIS_PER_FILE * progress.count(TrackedFile.State.DONE);
+    if (pauseDue && new SummaryWriter(parts, rule).isDue(progress)) {
       return;
     }
-    int wanted = freeJobs * Math.min(MAX_FILES_PER_JOB, action.mostFiles());
+    int maxFilesToQueue = freeJobs * Math.min(MAX_FILES_PER_JOB, action.maxFilesPerJob());
     List<TrackedFileStore.Transition> outdated = new ArrayList<>();
     Iterator<TrackedFile> files = trackedFiles.filesAfter(cursor.after()).iterator();
     String after = cursor.after();
-    for (int i = 0; i < MAX_CHECKED_FILES && outdated.size() < wanted && files.hasNext(); i++) {
+    for (int i = 0;
+        i < MAX_CHECKED_FILES && outdated.size() < maxFilesToQueue && files.hasNext();
+        i++) {
       TrackedFile file = files.next();
       after = file.key().value();
       if (new ProgramVersions(parts)
@@ -102,7 +105,7 @@ record Recomputation(
             .progress()
             .withRecomputing(
                 files.hasNext()
-                    ? Optional.of(new Cursor(after, stretchOver ? now : cursor.resumedMillis()))
+                    ? Optional.of(new Cursor(after, pauseDue ? now : cursor.resumedMillis()))
                     : Optional.empty()));
   }
 }

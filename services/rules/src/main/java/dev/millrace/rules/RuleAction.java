@@ -15,16 +15,16 @@ import java.util.Optional;
 /// Thread-safe.
 sealed interface RuleAction permits AnalysisAction, EachAction, SummaryAction {
   /// The maximum number of files per job.
-  int mostFiles();
+  int maxFilesPerJob();
 
   /// The maximum number of concurrent jobs for one rule.
-  int mostJobs();
+  int maxConcurrentJobs();
 
   /// Whether a file of this name is an input.
-  boolean takes(ObjectKey key);
+  boolean isInput(ObjectKey key);
 
   /// Whether an input can have *companions*: other files that the job needs together with it.
-  boolean hasSets();
+  boolean hasCompanions();
 
   /// Returns the output path for a new input, relative to the rule's output folder.
   String outputName(ObjectKey key);
@@ -39,7 +39,7 @@ sealed interface RuleAction permits AnalysisAction, EachAction, SummaryAction {
   Program program(TrackedFile file);
 
   /// Fails if no job would be accepted, regardless of its files.
-  void check();
+  void requireRunnable();
 
   /// Returns a value that identifies the versions of the stored code on which all outputs depend,
   /// or empty if the outputs needn't follow changes to that code. The rule rechecks all its files

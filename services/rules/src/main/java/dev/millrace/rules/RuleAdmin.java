@@ -99,7 +99,7 @@ public final class RuleAdmin {
   private RuleStatus add(Caller caller, RuleDefinition definition) {
     var definitions = new RuleDefinitions(parts);
     StoredRule rule =
-        definitions.checked(parts.ids().timeOrdered().toString(), caller, definition, false);
+        definitions.validatedRule(parts.ids().timeOrdered().toString(), caller, definition, false);
     return views.status(
         Records.retrying(() -> {
           List<RecordChange> changes = definitions.admission(rule);
@@ -132,7 +132,7 @@ public final class RuleAdmin {
                       .map(name -> newOwner(caller, name))
                       .orElseGet(() -> parts.account(before));
               StoredRule after =
-                  definitions.checked(before.id(), owner, definition, before.paused());
+                  definitions.validatedRule(before.id(), owner, definition, before.paused());
               definitions.replace(
                   row,
                   after,

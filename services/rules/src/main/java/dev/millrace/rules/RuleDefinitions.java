@@ -25,10 +25,10 @@ record RuleDefinitions(RuleParts parts) {
   /// The number of rules is limited because each costs about ten catalog reads per second.
   private static final int MAX_RULES = 100;
 
-  private static final Duration MAX_QUIET = Duration.ofDays(7);
+  private static final Duration MAX_QUIET_TIME = Duration.ofDays(7);
 
   /// Builds a rule from a definition, and fails if it could never work for this owner.
-  StoredRule checked(String id, Caller owner, RuleDefinition definition, boolean paused) {
+  StoredRule validatedRule(String id, Caller owner, RuleDefinition definition, boolean paused) {
     parts.requireUsable(owner, definition);
     checkForm(definition);
     var rule =
@@ -46,7 +46,7 @@ record RuleDefinitions(RuleParts parts) {
           "the outputs of --unsandboxed and --volunteers never count as up to date: remove the option");
     }
     RuleOptions options = rule.options();
-    if (options.quietSeconds() < 0 || options.quietSeconds() > MAX_QUIET.toSeconds()) {
+    if (options.quietSeconds() < 0 || options.quietSeconds() > MAX_QUIET_TIME.toSeconds()) {
       throw invalid(definition, "its quiet time is out of range: give up to 7 days");
     }
     if (options.eachVersion()
@@ -79,7 +79,7 @@ record RuleDefinitions(RuleParts parts) {
     if (rule.job().filter(job -> job.program().settings().needsRelease06()).isPresent()) {
       parts.records().requireFormat(FeatureFormat.RELEASE_06);
     }
-    parts.action(rule, owner).check();
+    parts.action(rule, owner).requireRunnable();
     return rule;
   }
 
@@ -111,7 +111,7 @@ record RuleDefinitions(RuleParts parts) {
   /// @throws MillraceException if the rule conflicts with other rules
   List<RecordChange> admission(StoredRule rule) {
     long revision = parts.records().get(RuleAdmin.ADDITION, "").map(Row::revision).orElse(0L);
-    checkAmong(
+    checkAgainstOtherRules(
         rule.definition(),
         parts
             .rules()
@@ -129,36 +129,36 @@ record RuleDefinitions(RuleParts parts) {
   /// changed.
   void replace(Row<StoredRule> row, StoredRule after, RecordChange auditEntry) {
     StoredRule before = row.value();
-    List<Feed> left =
+    List<Feed> unusedFeeds =
         before.buckets().stream()
             .filter(bucket -> !after.buckets().contains(bucket))
             .map(parts::feed)
             .toList();
     List<RecordChange> changes = admission(after);
-    left.forEach(feed -> changes.add(feed.cancellation(before.subscriber())));
+    unusedFeeds.forEach(feed -> changes.add(feed.cancellation(before.subscriber())));
     Collections.addAll(changes, StoredRule.KIND.replace(row, after), auditEntry);
     TrackedFileStore trackedFiles = parts.trackedFiles(after);
     RuleProgress progress = trackedFiles.progress().withProblem(Optional.empty());
-    boolean same =
+    boolean onlyOwnerChanged =
         after.definition().equals(before.definition())
             && after.bucketIds().equals(before.bucketIds());
-    if (!same) {
+    if (!onlyOwnerChanged) {
       // Release 0.3 would keep the files that the rule no longer selects.
       parts.records().requireFormat(FeatureFormat.MOVES);
     }
     trackedFiles.commit(
-        same
+        onlyOwnerChanged
             ? progress
             : progress
                 .rescanning()
                 .withQuiet(Optional.empty())
                 .leavingResults(false)
-                .withCohortDue(),
+                .withSummaryOutdated(),
         changes);
-    left.forEach(Feed::stopIfUnused);
+    unusedFeeds.forEach(Feed::stopIfUnused);
   }
 
-  static void checkAmong(RuleDefinition rule, List<RuleDefinition> others) {
+  static void checkAgainstOtherRules(RuleDefinition rule, List<RuleDefinition> others) {
     if (others.stream().anyMatch(other -> other.name().equals(rule.name()))) {
       throw new MillraceException(
           ErrorCode.RECORD_EXISTS,

@@ -41,15 +41,15 @@ record RuleDispatcher(
     Caller owner) {
   /// The maximum number of batches that one call of `dispatch` plans. It keeps the call short when
   /// many queued files need no job.
-  private static final int ROUNDS = 200;
+  private static final int MAX_BATCHES_PER_STEP = 200;
 
   /// A setback is a failed job for which no particular input is to blame. A file is marked as
   /// failed after this many setbacks, provided that the last job contained only this file.
-  private static final int SETBACKS = 3;
+  private static final int MAX_SETBACKS = 3;
 
   /// After each setback, a file's next job is smaller by this factor. This isolates a file that
   /// makes a whole job fail.
-  private static final int SHRINKING = 10;
+  private static final int JOB_SHRINK_FACTOR = 10;
 
   /// Records the outcomes of the jobs that have finished.
   void collect() {
@@ -59,7 +59,7 @@ record RuleDispatcher(
             unlessMissing(
                 () -> parts.guard().jobs(owner).await(batch.job(), 0, Duration.ZERO).job());
         if (job.isEmpty()) {
-          settle(batch.job(), trackedFiles.files(batch.job()), file -> file.queued(0));
+          recordOutcomes(batch.job(), trackedFiles.files(batch.job()), file -> file.queued(0));
         } else if (job.get().state().ended()) {
           collect(job.get());
         }
@@ -71,7 +71,7 @@ record RuleDispatcher(
     List<TrackedFile> files = trackedFiles.files(job.id());
     Map<ObjectKey, ErrorMessage> failures =
         files.isEmpty() ? Map.of() : action.failures(job, files);
-    settle(
+    recordOutcomes(
         job.id(),
         files,
         file -> {
@@ -95,20 +95,21 @@ record RuleDispatcher(
     if (filesOfJob == 1
         && Quota.refused(why).isPresent()
         && parts.records().inForce(FeatureFormat.RELEASE_05)) {
-      return file.waitingForRoom(parts.records().storable(why));
+      return file.waitingForQuota(parts.records().storable(why));
     }
-    return filesOfJob == 1 && file.setbacks() + 1 >= SETBACKS
+    return filesOfJob == 1 && file.setbacks() + 1 >= MAX_SETBACKS
         ? file.failed(parts.records().storable(why))
         : file.queued(file.setbacks() + 1);
   }
 
-  private void settle(JobId job, List<TrackedFile> files, UnaryOperator<TrackedFile> outcome) {
+  private void recordOutcomes(
+      JobId job, List<TrackedFile> files, UnaryOperator<TrackedFile> outcome) {
     trackedFiles.apply(
-        RuleParts.lookUp(
+        RuleParts.lookUpConcurrently(
             files,
             file -> {
               TrackedFile after =
-                  file.state() == TrackedFile.State.OUTDATED || !action.takes(file.input())
+                  file.state() == TrackedFile.State.OUTDATED || !action.isInput(file.input())
                       ? file.queued(0)
                       : outcome.apply(file);
               return new TrackedFileStore.Transition(file, withProducer(file, after));
@@ -119,7 +120,7 @@ record RuleDispatcher(
   /// Records which job produced the output. Even a job that failed, or whose input has changed, may
   /// have written one.
   private TrackedFile withProducer(TrackedFile before, TrackedFile after) {
-    return after.state() == TrackedFile.State.DONE || !action.takes(after.input())
+    return after.state() == TrackedFile.State.DONE || !action.isInput(after.input())
         ? after
         : after.seen(after.version(), ownership.claim(before).producer());
   }
@@ -141,14 +142,14 @@ record RuleDispatcher(
   /// continue to be processed in the meantime.
   Optional<ErrorMessage> resumeRefused() {
     List<TrackedFile> waiting =
-        trackedFiles.progress().lacksRoom()
+        trackedFiles.progress().hasFilesWaitingForQuota()
             ? trackedFiles
                 .files(TrackedFile.State.INCOMPLETE)
-                .filter(TrackedFile::lacksRoom)
+                .filter(TrackedFile::isWaitingForQuota)
                 .toList()
             : List.of();
     Optional<ErrorMessage> ofSummary =
-        new SummaryWriter(parts, rule).refusal(trackedFiles.progress());
+        new SummaryWriter(parts, rule).quotaError(trackedFiles.progress());
     if (waiting.isEmpty() && ofSummary.isEmpty()) {
       return Optional.empty();
     }
@@ -160,7 +161,7 @@ record RuleDispatcher(
             .map(file -> new TrackedFileStore.Transition(file, file.changed()))
             .toList());
     if (ofSummary.filter(fits).isPresent()) {
-      trackedFiles.commit(trackedFiles.progress().withCohortDue());
+      trackedFiles.commit(trackedFiles.progress().withSummaryOutdated());
     }
     return Stream.concat(waiting.stream().map(TrackedFile::error), ofSummary.stream())
         .filter(fits.negate())
@@ -171,14 +172,15 @@ record RuleDispatcher(
   void dispatch() {
     for (RuleProgress.Batch batch : trackedFiles.progress().jobs()) {
       if (!batch.submitted()) {
-        action.check();
+        action.requireRunnable();
         trackedFiles.commit(trackedFiles.progress()); // Fences off a process still adding files.
         submit(batch.job(), trackedFiles.files(batch.job()));
       }
     }
     endQuietTimes();
     for (int round = 0;
-        round < ROUNDS && trackedFiles.progress().jobs().size() < action.mostJobs();
+        round < MAX_BATCHES_PER_STEP
+            && trackedFiles.progress().jobs().size() < action.maxConcurrentJobs();
         round++) {
       List<TrackedFile> next = nextFiles();
       if (next.isEmpty()) {
@@ -193,7 +195,7 @@ record RuleDispatcher(
         var _ = new OutputRelocation(parts, action, ownership, owner).follow(moved);
         continue;
       }
-      note(plans);
+      recordQuietPeriods(plans);
       if (rule.options().prune()) {
         plans.stream()
             .filter(
@@ -221,7 +223,7 @@ record RuleDispatcher(
   /// Records in the rule's progress when the first quiet period ends. A file must stay unchanged
   /// for that period before it is processed. Call this before storing the files, so that no file
   /// can wait forever.
-  private void note(List<Plan> plans) {
+  private void recordQuietPeriods(List<Plan> plans) {
     RuleProgress before = trackedFiles.progress();
     RuleProgress after =
         before
@@ -267,7 +269,7 @@ record RuleDispatcher(
         plans.stream()
             .flatMap(plan -> plan.planned().stream())
             .flatMap(file -> file.companions().stream())
-            .filter(action::takes)
+            .filter(action::isInput)
             .distinct()
             .flatMap(key -> trackedFiles.file(key).stream())
             .map(file -> new TrackedFileStore.Transition(file, file.changed()))
@@ -276,12 +278,13 @@ record RuleDispatcher(
 
   private List<TrackedFile> nextFiles() {
     int setbacks = trackedFiles.firstQueued().map(TrackedFile::setbacks).orElse(0);
-    long most = Math.max(1, (long) (action.mostFiles() / Math.pow(SHRINKING, setbacks)));
-    return most == 1
+    long maxFiles =
+        Math.max(1, (long) (action.maxFilesPerJob() / Math.pow(JOB_SHRINK_FACTOR, setbacks)));
+    return maxFiles == 1
         ? trackedFiles.firstQueued().stream().toList()
         : trackedFiles
             .files(TrackedFile.State.QUEUED)
-            .limit(most)
+            .limit(maxFiles)
             .filter(file -> file.setbacks() == setbacks)
             .toList();
   }
@@ -310,8 +313,8 @@ record RuleDispatcher(
       if (isTransient(e)) {
         throw e;
       }
-      action.check();
-      settle(job, files, file -> setBack(file, files.size(), ErrorMessage.of(e)));
+      action.requireRunnable();
+      recordOutcomes(job, files, file -> setBack(file, files.size(), ErrorMessage.of(e)));
       return;
     }
     trackedFiles.commit(trackedFiles.progress().with(new RuleProgress.Batch(job, true)));

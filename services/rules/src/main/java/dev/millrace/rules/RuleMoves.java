@@ -48,9 +48,9 @@ public final class RuleMoves implements MoveParticipant {
         effects.add(
             blockingReason(move, rule)
                 .map(why -> effect(Outcome.STAYS, rule, "stays with the old name, because " + why))
-                .orElseGet(() -> following(move, rule)));
+                .orElseGet(() -> effectOfFollowing(move, rule)));
       } else if (hasResults(rule)) {
-        effects.addAll(ofResults(move, rule));
+        effects.addAll(effectsOnResults(move, rule));
       }
       if (rule.job().stream()
           .flatMap(job -> job.program().settings().with().stream())
@@ -68,7 +68,7 @@ public final class RuleMoves implements MoveParticipant {
       if (rule
           .definition()
           .template()
-          .flatMap(json -> TemplateScript.of(BuiltIn.orJson(json)))
+          .flatMap(json -> TemplateScript.of(BuiltIn.fromNameOrJson(json)))
           .stream()
           .flatMap(script -> script.files().stream())
           .anyMatch(it -> move.target(KeyScope.of(it.bucket(), it.key())).isPresent())) {
@@ -82,7 +82,7 @@ public final class RuleMoves implements MoveParticipant {
     return effects;
   }
 
-  private List<Effect> ofResults(Move move, StoredRule rule) {
+  private List<Effect> effectsOnResults(Move move, StoredRule rule) {
     List<Effect> effects = new ArrayList<>();
     var results = new OutputMoves(parts, rule, move);
     RuleScope scope = rule.scope();
@@ -134,7 +134,7 @@ public final class RuleMoves implements MoveParticipant {
         .filter(rule ->
             move.target(rule.scope().input()).isEmpty() || blockingReason(move, rule).isPresent())
         .filter(this::hasResults)
-        .flatMap(rule -> new OutputMoves(parts, rule, move).later());
+        .flatMap(rule -> new OutputMoves(parts, rule, move).laterMoves());
   }
 
   /// Whether the rule has outputs that can follow their inputs.
@@ -209,13 +209,13 @@ public final class RuleMoves implements MoveParticipant {
         : Optional.empty();
   }
 
-  private Effect following(Move move, StoredRule rule) {
+  private Effect effectOfFollowing(Move move, StoredRule rule) {
     RuleScope scope = rule.scope();
     boolean permitted =
         parts.accounts().apply(rule.owner().id()).stream()
             .allMatch(owner ->
-                keeps(move, owner, Right.READ, scope.input())
-                    && keeps(move, owner, Right.WRITE, scope.output()));
+                keepsPermission(move, owner, Right.READ, scope.input())
+                    && keepsPermission(move, owner, Right.WRITE, scope.output()));
     return permitted
         ? effect(Outcome.FOLLOWS, rule, "will move with the files")
         : effect(
@@ -224,7 +224,7 @@ public final class RuleMoves implements MoveParticipant {
             "will move with the files, but will be blocked until its owner has access to the destination");
   }
 
-  private boolean keeps(Move move, Caller owner, Right right, KeyScope folder) {
+  private boolean keepsPermission(Move move, Caller owner, Right right, KeyScope folder) {
     return move.target(folder).stream()
             .allMatch(to -> parts.guard().may(owner, right, to.bucket(), to.path()))
         || (!move.leaveRights()

@@ -58,7 +58,7 @@ public record RuleParts(
   /// Concurrent queries share one round trip among the masters.
   private static final int LOOKUPS_AT_ONCE = 32;
 
-  static <T, R> List<R> lookUp(Collection<T> things, Function<T, R> query) {
+  static <T, R> List<R> lookUpConcurrently(Collection<T> things, Function<T, R> query) {
     return things.stream().gather(Gatherers.mapConcurrent(LOOKUPS_AT_ONCE, query)).toList();
   }
 
@@ -92,9 +92,9 @@ public record RuleParts(
                 .anyMatch(it -> it.covers(name) || name.covers(it)));
   }
 
-  void cancelJobs(StoredRule rule, Predicate<JobId> which) {
+  void cancelJobs(StoredRule rule, Predicate<JobId> shouldCancel) {
     for (RuleProgress.Batch batch : trackedFiles(rule).progress().jobs()) {
-      if (which.test(batch.job())) {
+      if (shouldCancel.test(batch.job())) {
         var _ = UncheckedVersionLookup.unlessMissing(() -> engine.jobs().cancel(batch.job()));
       }
     }
@@ -121,7 +121,7 @@ public record RuleParts(
                 rule,
                 rule.scope(),
                 owner,
-                BuiltIn.orJson(rule.definition().template().orElseThrow())));
+                BuiltIn.fromNameOrJson(rule.definition().template().orElseThrow())));
   }
 
   List<Long> bucketIds(RuleDefinition rule) {

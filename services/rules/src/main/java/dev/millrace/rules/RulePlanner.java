@@ -62,13 +62,14 @@ record RulePlanner(
   List<Plan> plan(List<TrackedFile> files) {
     Map<String, TrackedFile> writers = new HashMap<>();
     List<Plan> plans = new ArrayList<>();
-    Map<String, DeltaTables.State> logged =
+    Map<String, DeltaTables.State> deltaStates =
         rule.isQuery() && !rule.summarizes()
             ? parts
                 .deltaTables(scope().bucket())
                 .states(files.stream().map(file -> file.input().value()).toList())
             : Map.of();
-    for (Plan plan : RuleParts.lookUp(files, file -> obeyLog(plan(file), logged))) {
+    for (Plan plan :
+        RuleParts.lookUpConcurrently(files, file -> applyDeltaLog(plan(file), deltaStates))) {
       Optional<TrackedFile> refused = Optional.empty();
       if (plan.planned().isPresent() && plan.needsJob()) {
         TrackedFile file = plan.planned().get();
@@ -82,8 +83,8 @@ record RulePlanner(
 
   /// Adjusts a plan for a file in a Delta table. Only files that the table's log lists as live may
   /// get or keep an output.
-  private Plan obeyLog(Plan plan, Map<String, DeltaTables.State> logged) {
-    DeltaTables.State state = logged.get(plan.queued().input().value());
+  private Plan applyDeltaLog(Plan plan, Map<String, DeltaTables.State> deltaStates) {
+    DeltaTables.State state = deltaStates.get(plan.queued().input().value());
     if (state == null || !plan.needsJob()) {
       return plan;
     }
@@ -107,9 +108,10 @@ record RulePlanner(
   }
 
   private Plan plan(TrackedFile file) {
-    if (!action.takes(file.input())
-        || !isOfThisMode(file)
-        || (action.hasSets() && trackedFiles.dependents(file.input()).findAny().isPresent())) {
+    if (!action.isInput(file.input())
+        || !matchesVersionMode(file)
+        || (action.hasCompanions()
+            && trackedFiles.dependents(file.input()).findAny().isPresent())) {
       return new Plan(file, Optional.empty(), Finding.NO_INPUT);
     }
     Optional<StoredVersion> found = parts.versions().find(file.in(scope().bucket()));
@@ -123,10 +125,12 @@ record RulePlanner(
     StoredVersion version = found.get();
     Finding finding = version.sizeBytes() == 0 ? Finding.EMPTY_INPUT : Finding.INPUT;
     try {
-      if (isUnnamedResult(file.input().value())) {
+      if (isSkippedAnalysisResult(file.input().value())) {
         return new Plan(file, Optional.empty(), Finding.RESULT);
       }
-      if (file.versionOf().isPresent() && file.producer().isEmpty() && grewFurther(version)) {
+      if (file.versionOf().isPresent()
+          && file.producer().isEmpty()
+          && wasSupersededInQuietTime(version)) {
         return new Plan(file, Optional.empty(), Finding.NO_INPUT);
       }
       return new Plan(file, Optional.of(plan(file, version)), finding);
@@ -144,7 +148,7 @@ record RulePlanner(
   /// Returns whether a file's record matches the rule's `--each-version` setting, which an edit may
   /// have changed. With that setting the rule has one record per version, and otherwise one per
   /// file.
-  private boolean isOfThisMode(TrackedFile file) {
+  private boolean matchesVersionMode(TrackedFile file) {
     return rule.options().eachVersion()
         ? file.versionOf().isPresent()
             || TrackedFile.of(file.key(), VersionId.NULL).versionOf().isEmpty()
@@ -191,7 +195,7 @@ record RulePlanner(
 
   /// Returns whether the next version arrived within the quiet time, which means that this version
   /// was still being written.
-  private boolean grewFurther(StoredVersion version) {
+  private boolean wasSupersededInQuietTime(StoredVersion version) {
     return quietMillis() > 0
         && parts
             .versions()
@@ -206,7 +210,7 @@ record RulePlanner(
   /// inputs only if one of the rule's patterns selects them explicitly, or if the rule runs a
   /// program and the analysed recording is outside its input folder. The second case is how rules
   /// are chained.
-  private boolean isUnnamedResult(String key) {
+  private boolean isSkippedAnalysisResult(String key) {
     RuleScope scope = scope();
     if (!AnalysisResults.includes(key, this::head)
         || Stream.concat(

@@ -94,16 +94,16 @@ record RuleProgress(
     return scanAfter.isPresent() || !jobs.isEmpty() || count(TrackedFile.State.QUEUED) > 0;
   }
 
-  boolean lacksRoom() {
+  boolean hasFilesWaitingForQuota() {
     return counts.getOrDefault(NO_ROOM, 0L) > 0;
   }
 
-  RuleProgress plus(TrackedFile file, int files) {
+  RuleProgress plus(TrackedFile file, int countChange) {
     TrackedFile.State state = file.state();
     Map<String, Long> next = new TreeMap<>(counts);
-    next.merge(state.name(), (long) files, Long::sum);
-    if (file.lacksRoom()) {
-      next.merge(NO_ROOM, (long) files, Long::sum);
+    next.merge(state.name(), (long) countChange, Long::sum);
+    if (file.isWaitingForQuota()) {
+      next.merge(NO_ROOM, (long) countChange, Long::sum);
     }
     boolean outcome = state == TrackedFile.State.DONE || state == TrackedFile.State.FAILED;
     return edit(it -> {
@@ -123,7 +123,7 @@ record RuleProgress(
   }
 
   /// Marks the rule's summary files as out of date.
-  RuleProgress withCohortDue() {
+  RuleProgress withSummaryOutdated() {
     return edit(it -> it.outcomes = outcomes + 1);
   }
 

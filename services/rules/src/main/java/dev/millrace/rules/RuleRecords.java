@@ -27,7 +27,7 @@ import java.util.stream.Stream;
 public record RuleRecords(Records records) {
   /// The number of a rule's failed files that get an alert of their own. Any others share one
   /// alert.
-  private static final int NAMED_FAILURES = 5;
+  private static final int MAX_FILE_ALERTS = 5;
 
   public static List<Kind<?>> kinds() {
     return List.of(
@@ -101,7 +101,7 @@ public record RuleRecords(Records records) {
 
   private void addAlerts(StoredRule rule, RuleProgress progress, Map<String, String> alerts) {
     String key = "rule/" + rule.name();
-    String see = ": see 'millrace rules show " + rule.name() + "'";
+    String hint = ": see 'millrace rules show " + rule.name() + "'";
     Optional<String> problem =
         progress
             .problem()
@@ -111,7 +111,7 @@ public record RuleRecords(Records records) {
                     .flatMap(row -> row.value().failure())
                     .map(why ->
                         rule.summaryName()
-                            .map(name -> name + " is out of date" + see)
+                            .map(name -> name + " is out of date" + hint)
                             .orElse(why)));
     if (problem.isPresent() && !rule.paused()) {
       alerts.put(
@@ -119,12 +119,12 @@ public record RuleRecords(Records records) {
     }
     // If the rule is set to send only a link for its findings, leave file names out of its failure
     // alerts too.
-    boolean named =
+    boolean includeFileNames =
         !rule.options().findings().equals(Optional.of(RuleOperations.FindingDetail.LINK));
     String prefix = TrackedFileStore.statePrefix(rule.id(), TrackedFile.State.FAILED);
     for (Row<TrackedFile> row :
         records
-            .list(TrackedFileStore.BY_STATE, prefix, Optional.empty(), NAMED_FAILURES)
+            .list(TrackedFileStore.BY_STATE, prefix, Optional.empty(), MAX_FILE_ALERTS)
             .entries()) {
       ObjectKey file = row.value().input();
       alerts.put(
@@ -132,15 +132,15 @@ public record RuleRecords(Records records) {
           "rule %s has failed for %s%s"
               .formatted(
                   rule.name(),
-                  named
+                  includeFileNames
                       ? Text.printable(rule.definition().bucket() + "/" + file, Limits.KEY_BYTES)
                       : "a file",
-                  see));
+                  hint));
     }
-    if (progress.count(TrackedFile.State.FAILED) > NAMED_FAILURES) {
+    if (progress.count(TrackedFile.State.FAILED) > MAX_FILE_ALERTS) {
       alerts.put(
           key + "/more",
-          "rule " + rule.name() + " has failed for more than " + NAMED_FAILURES + " files" + see);
+          "rule " + rule.name() + " has failed for more than " + MAX_FILE_ALERTS + " files" + hint);
     }
   }
 
@@ -162,7 +162,7 @@ public record RuleRecords(Records records) {
         RuleProgress progress =
             trackedFiles
                 .progress()
-                .withCohortDue()
+                .withSummaryOutdated()
                 .withRecomputing(
                     trackedFiles.progress().recomputing().map(_ -> Recomputation.Cursor.START));
         // This commit aborts any step in progress. A running scan is restarted, because its stored

@@ -27,7 +27,7 @@ public final class RuleRunner {
   private final Duties duties;
 
   /// Rules that share an output folder take turns, so that each sees the jobs of the others.
-  private final Object sharedFolders = new Object();
+  private final Object sharedOutputLock = new Object();
 
   public RuleRunner(RuleParts parts, Duties duties) {
     this.parts = parts;
@@ -56,18 +56,18 @@ public final class RuleRunner {
 
   private Map<String, Runnable> steps(StoredRule rule) {
     Map<String, Runnable> steps = new LinkedHashMap<>();
-    steps.put("rule " + rule.name(), () -> unlessWaiting(rule, () -> step(rule)));
+    steps.put("rule " + rule.name(), () -> runUnlessErasingOrMoving(rule, () -> step(rule)));
     if (!rule.paused() && rule.summarizes()) {
       steps.put(
           "cohort of rule " + rule.name(),
-          () -> unlessWaiting(rule, new SummaryWriter(parts, rule)::run));
+          () -> runUnlessErasingOrMoving(rule, new SummaryWriter(parts, rule)::run));
     }
     return steps;
   }
 
   /// Runs a step unless an erasure or a move is in progress. During an erasure, a job would create
   /// new results from the data being erased. During a move, only some of the files are in place.
-  private void unlessWaiting(StoredRule rule, Runnable step) {
+  private void runUnlessErasingOrMoving(StoredRule rule, Runnable step) {
     if (parts.erasing().getAsBoolean() || parts.isMoving(rule)) {
       DutyRun.skipped();
     } else {
@@ -109,18 +109,19 @@ public final class RuleRunner {
               ErrorMessage.of(
                   ErrorCode.BUG,
                   "rule: an internal error: this is a bug, please report it with the node's log"));
-      if (!hasProblem(trackedFiles, problem)) {
+      if (!isProblemRecorded(trackedFiles, problem)) {
         LOG.error("event=rule-failed rule={}", rule.name(), e);
       }
     }
-    if (!hasProblem(trackedFiles, problem)) {
+    if (!isProblemRecorded(trackedFiles, problem)) {
       trackedFiles.commit(
           trackedFiles.progress().withProblem(problem.map(parts.records()::storable)));
       LOG.info("event=rule-changed rule={} blocked={}", rule.name(), problem.isPresent());
     }
   }
 
-  private static boolean hasProblem(TrackedFileStore trackedFiles, Optional<ErrorMessage> problem) {
+  private static boolean isProblemRecorded(
+      TrackedFileStore trackedFiles, Optional<ErrorMessage> problem) {
     return problem.map(ErrorMessage::text).equals(trackedFiles.progress().problem());
   }
 
@@ -139,7 +140,7 @@ public final class RuleRunner {
     }
     recomputation.advance();
     if (trackedFiles.progress().busy() && !ownership.neighbours().isEmpty()) {
-      synchronized (sharedFolders) {
+      synchronized (sharedOutputLock) {
         dispatcher.dispatch();
       }
     } else {

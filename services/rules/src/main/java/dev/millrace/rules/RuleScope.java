@@ -53,22 +53,22 @@ record RuleScope(BucketName bucket, KeySelection selection, KeyScope output) {
   }
 
   /// Returns whether a change feed entry concerns a file in the input folder.
-  boolean changesInput(BucketName changed, FeedEntry entry) {
-    return input().covers(KeyScope.of(changed, entry.key()));
+  boolean changesInput(BucketName changedBucket, FeedEntry entry) {
+    return input().covers(KeyScope.of(changedBucket, entry.key()));
   }
 
   /// Returns whether a change is a commit or checkpoint of a Delta table that is inside the input
   /// folder or contains it.
-  boolean commitsToInput(BucketName changed, FeedEntry entry) {
-    return bucket.equals(changed)
+  boolean commitsToInput(BucketName changedBucket, FeedEntry entry) {
+    return bucket.equals(changedBucket)
         && !entry.type().deletes()
         && DeltaNames.tableOfLogFile(entry.key().value())
-            .filter(root -> changesInput(changed, entry) || input().path().startsWith(root))
+            .filter(root -> changesInput(changedBucket, entry) || input().path().startsWith(root))
             .isPresent();
   }
 
-  boolean changesOutput(BucketName changed, FeedEntry entry) {
-    return output.covers(KeyScope.of(changed, entry.key()));
+  boolean changesOutput(BucketName changedBucket, FeedEntry entry) {
+    return output.covers(KeyScope.of(changedBucket, entry.key()));
   }
 
   /// Returns whether one rule's output folder is or contains the other's, so that their outputs

@@ -31,16 +31,16 @@ record RuleViews(RuleParts parts) {
     // Read the change feed before the rule's progress. A change that the rule is processing right
     // now then shows up in at least one of them.
     boolean behind = rule.buckets().stream().anyMatch(bucket -> isBehind(rule, bucket));
-    Feed.Batch unread = unread(rule, rule.definition().bucket());
+    Feed.Batch unread = unreadChanges(rule, rule.definition().bucket());
     TrackedFileStore trackedFiles = parts.trackedFiles(rule);
     RuleProgress progress = trackedFiles.progress();
-    var cohort = new SummaryWriter(parts, rule);
+    var summaryWriter = new SummaryWriter(parts, rule);
     RuleScope scope = rule.scope();
-    Optional<ErrorMessage> problem = progress.error().or(() -> cohort.refusal(progress));
-    Predicate<ObjectKey> taken = scope::selects;
+    Optional<ErrorMessage> problem = progress.error().or(() -> summaryWriter.quotaError(progress));
+    Predicate<ObjectKey> isInput = scope::selects;
     try {
       RuleAction action = parts.action(rule, parts.owner(rule));
-      taken = action::takes;
+      isInput = action::isInput;
       behind |= !action.software().equals(progress.software());
       behind |= new Recomputation(parts, rule, trackedFiles, action).isPending();
     } catch (MillraceException e) {
@@ -49,7 +49,8 @@ record RuleViews(RuleParts parts) {
       }
       problem = Optional.of(ErrorMessage.of(e));
     }
-    long arrived = unread.entries().stream().map(FeedEntry::key).filter(taken).distinct().count();
+    long unqueuedInputCount =
+        unread.entries().stream().map(FeedEntry::key).filter(isInput).distinct().count();
     if (StorePause.isOn(parts.catalog())) {
       problem =
           Optional.of(
@@ -58,18 +59,18 @@ record RuleViews(RuleParts parts) {
                       "store: it was restored from a backup, and is paused: run 'millrace backup resume'")
                   .with(ErrorInfo.REASON, "store-paused"));
     }
-    Optional<Long> quiet =
+    Optional<Long> quietEndMillis =
         progress.count(State.INCOMPLETE) > 0 ? progress.quietMillis() : Optional.empty();
     boolean moving = parts.isMoving(rule);
     boolean working =
         moving
             || progress.busy()
-            || progress.lacksRoom()
-            || quiet.filter(end -> end <= parts.clock().currentMillis()).isPresent()
-            || cohort.isDue(progress)
+            || progress.hasFilesWaitingForQuota()
+            || quietEndMillis.filter(end -> end <= parts.clock().currentMillis()).isPresent()
+            || summaryWriter.isDue(progress)
             || behind
-            || arrived > 0;
-    Optional<ErrorMessage> shown = problem.or(() -> cohort.written().error());
+            || unqueuedInputCount > 0;
+    Optional<ErrorMessage> shown = problem.or(() -> summaryWriter.lastWritten().error());
     return new RuleStatus(
         rule.name(),
         rule.owner().name(),
@@ -77,13 +78,13 @@ record RuleViews(RuleParts parts) {
         "mr://" + scope.output(),
         rule.job().map(job -> describe(job.program())).orElse("analyse"),
         state(rule, problem, working),
-        arrived + progress.count(State.QUEUED) + progress.count(State.INCOMPLETE),
+        unqueuedInputCount + progress.count(State.QUEUED) + progress.count(State.INCOMPLETE),
         progress.count(State.RUNNING) + progress.count(State.OUTDATED),
         progress.count(State.DONE),
         progress.count(State.FAILED),
         shown.map(ErrorMessage::text),
         note(progress, moving),
-        quiet,
+        quietEndMillis,
         shown.flatMap(ErrorMessage::info));
   }
 
@@ -108,14 +109,14 @@ record RuleViews(RuleParts parts) {
         status.name(), status.owner(), status.input(), status.output(), status.state());
   }
 
-  private Feed.Batch unread(StoredRule rule, BucketName bucket) {
+  private Feed.Batch unreadChanges(StoredRule rule, BucketName bucket) {
     Feed feed = parts.feed(bucket);
     return feed.read(
         feed.cursor(rule.subscriber()).map(Row::value).orElse(0L), Limits.PAGE_ENTRIES);
   }
 
   private boolean isBehind(StoredRule rule, BucketName bucket) {
-    Feed.Batch unread = unread(rule, bucket);
+    Feed.Batch unread = unreadChanges(rule, bucket);
     RuleScope scope = rule.scope();
     return unread.missed() > 0
         || unread.end() < parts.feed(bucket).head()
@@ -138,8 +139,8 @@ record RuleViews(RuleParts parts) {
 
   static String describe(Program program) {
     return switch (program) {
-      case Program.Instruction named ->
-          (named.name() + " " + String.join(" ", named.arguments())).strip();
+      case Program.Instruction mayListFiles ->
+          (mayListFiles.name() + " " + String.join(" ", mayListFiles.arguments())).strip();
       case Program.Executable command -> command.command();
     };
   }
@@ -149,12 +150,12 @@ record RuleViews(RuleParts parts) {
   RuleDetails details(Caller caller, StoredRule rule) {
     TrackedFileStore trackedFiles = parts.trackedFiles(rule);
     KeyScope input = rule.scope().input();
-    boolean named = parts.guard().may(caller, Right.READ, input.bucket(), input.path());
+    boolean mayListFiles = parts.guard().may(caller, Right.READ, input.bucket(), input.path());
     return new RuleDetails(
         status(rule),
         rule.definition(),
-        named ? inputs(trackedFiles, State.FAILED) : List.of(),
-        named ? inputs(trackedFiles, State.INCOMPLETE) : List.of(),
+        mayListFiles ? inputs(trackedFiles, State.FAILED) : List.of(),
+        mayListFiles ? inputs(trackedFiles, State.INCOMPLETE) : List.of(),
         trackedFiles.progress().jobs().stream().map(RuleProgress.Batch::job).toList());
   }
 

@@ -41,25 +41,25 @@ record SummaryAction(EachAction each) implements RuleAction {
   /// summarising only part of it.
   private static final int MAX_FILES = 10_001;
 
-  private static final Duration POLL = Duration.ofSeconds(1);
+  private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
   @Override
-  public int mostFiles() {
-    return each.mostFiles();
+  public int maxFilesPerJob() {
+    return each.maxFilesPerJob();
   }
 
   @Override
-  public int mostJobs() {
-    return each.mostJobs();
+  public int maxConcurrentJobs() {
+    return each.maxConcurrentJobs();
   }
 
   @Override
-  public boolean takes(ObjectKey key) {
+  public boolean isInput(ObjectKey key) {
     return each.scope().selects(key);
   }
 
   @Override
-  public boolean hasSets() {
+  public boolean hasCompanions() {
     return false;
   }
 
@@ -84,8 +84,8 @@ record SummaryAction(EachAction each) implements RuleAction {
   }
 
   @Override
-  public void check() {
-    each.check();
+  public void requireRunnable() {
+    each.requireRunnable();
   }
 
   @Override
@@ -118,10 +118,11 @@ record SummaryAction(EachAction each) implements RuleAction {
             scope.output().bucket(),
             new ObjectKey(scope.output().path() + rule.summaryName().orElseThrow()));
     Optional<StoredVersion> present = each.parts().versions().find(output);
-    Optional<JobSpec> made =
+    Optional<JobSpec> producingJob =
         present.flatMap(it -> it.stored().producer()).flatMap(each.parts().versions()::computedBy);
     if (present.isPresent()
-        && made.flatMap(spec -> InputQuery.of(spec.program()))
+        && producingJob
+            .flatMap(spec -> InputQuery.of(spec.program()))
             .filter(InputQuery::summary)
             .isEmpty()) {
       throw invalid("the folder has another file of this name: rename it, and retry the rule");
@@ -144,8 +145,8 @@ record SummaryAction(EachAction each) implements RuleAction {
         new ProgramVersions(each.parts())
             .isOutdated(rule, present.flatMap(it -> it.stored().producer()));
     if (!inputs.isEmpty()
-        && made.filter(
-                it -> it.program().equals(program) && it.inputs().equals(inputs) && !outdated)
+        && producingJob
+            .filter(it -> it.program().equals(program) && it.inputs().equals(inputs) && !outdated)
             .isEmpty()) {
       run(
           rule,
@@ -166,7 +167,7 @@ record SummaryAction(EachAction each) implements RuleAction {
   /// are.
   private List<ObjectRef> withoutRemoved(List<ObjectRef> files) {
     List<String> keys = files.stream().map(file -> file.key().value()).toList();
-    Set<String> withLogs =
+    Set<String> tablesWithLogs =
         keys.stream()
             .flatMap(key -> DeltaNames.tableOfLogFile(key).stream())
             .collect(Collectors.toSet());
@@ -174,14 +175,16 @@ record SummaryAction(EachAction each) implements RuleAction {
     Map<String, DeltaTables.State> states =
         tables.states(
             keys.stream()
-                .filter(key -> Collections.disjoint(withLogs, DeltaNames.enclosingFolders(key)))
+                .filter(
+                    key -> Collections.disjoint(tablesWithLogs, DeltaNames.enclosingFolders(key)))
                 .toList());
     return files.stream()
         .filter(file -> {
           String key = file.key().value();
           DeltaTables.State state = states.getOrDefault(key, DeltaTables.State.LIVE);
           return switch (state) {
-            case LIVE -> each.takes(file.key()) || withLogs.stream().anyMatch(key::startsWith);
+            case LIVE ->
+                each.isInput(file.key()) || tablesWithLogs.stream().anyMatch(key::startsWith);
             case ABSENT -> false;
             case PARTLY_DELETED, UNSUPPORTED, UNKNOWN, UNREADABLE ->
                 throw invalid(Text.printable(key) + ": " + state.refusal());
@@ -204,7 +207,7 @@ record SummaryAction(EachAction each) implements RuleAction {
         var _ = jobs.cancel(job.id());
         throw new MillraceException(ErrorCode.UNAVAILABLE, "rule: it has changed: try again");
       }
-      progress = jobs.await(job.id(), progress.revision(), POLL);
+      progress = jobs.await(job.id(), progress.revision(), POLL_INTERVAL);
       job = progress.job();
     }
     if (job.state() != JobState.SUCCEEDED) {

@@ -55,7 +55,7 @@ record SummaryWriter(RuleParts parts, StoredRule rule) {
   /// Limits the size of the table, which is built in memory from all reports.
   private static final int MAX_RECORDINGS = 50_000;
 
-  Written written() {
+  Written lastWritten() {
     return parts
         .records()
         .get(KIND, rule.id())
@@ -64,15 +64,15 @@ record SummaryWriter(RuleParts parts, StoredRule rule) {
   }
 
   boolean isDue(RuleProgress progress) {
-    return rule.summarizes() && written().outcomes() != progress.outcomes();
+    return rule.summarizes() && lastWritten().outcomes() != progress.outcomes();
   }
 
   /// Returns the quota error that prevented the summary from being written, without the summary's
   /// name.
-  Optional<ErrorMessage> refusal(RuleProgress progress) {
+  Optional<ErrorMessage> quotaError(RuleProgress progress) {
     return !rule.summarizes() || isDue(progress)
         ? Optional.empty()
-        : written()
+        : lastWritten()
             .error()
             .map(why -> why.reworded(why.text().substring(why.text().indexOf(": ") + 2)))
             .filter(why -> Quota.refused(why).isPresent());

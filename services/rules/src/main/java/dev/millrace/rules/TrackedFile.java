@@ -77,7 +77,7 @@ record TrackedFile(
   /// Creates the record for one version of a file, with the version's timestamp added to the key.
   /// If the key would become too long, the record stands for the current version instead.
   static TrackedFile of(ObjectKey key, VersionId version) {
-    String suffix = AnalysedFiles.stamp(version);
+    String suffix = AnalysedFiles.versionSuffix(version);
     return key.utf8().length + suffix.length() > Limits.KEY_BYTES
         ? of(key)
         : of(
@@ -123,7 +123,7 @@ record TrackedFile(
     return new ErrorMessage(reason, errorInfo);
   }
 
-  boolean lacksRoom() {
+  boolean isWaitingForQuota() {
     return state == State.INCOMPLETE && Quota.refused(error()).isPresent();
   }
 
@@ -173,7 +173,7 @@ record TrackedFile(
     return equals(waitingForLog());
   }
 
-  TrackedFile waitingForRoom(ErrorMessage refusal) {
+  TrackedFile waitingForQuota(ErrorMessage refusal) {
     return to(State.INCOMPLETE, job, refusal.text(), setbacks)
         .edit(it -> it.errorInfo = refusal.info());
   }

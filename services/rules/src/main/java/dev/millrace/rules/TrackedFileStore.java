@@ -55,14 +55,15 @@ final class TrackedFileStore {
 
   private final Records records;
   private final String id;
-  private final String writer;
+  private final String instanceId;
   private Row<RuleProgress> row;
 
   TrackedFileStore(Records records, StoredRule rule, IdSource ids) {
     this.records = records;
     this.id = rule.id();
-    this.writer = ids.timeOrdered().toString();
-    this.row = records.get(RuleProgress.KIND, id).orElseThrow(TrackedFileStore::overtaken);
+    this.instanceId = ids.timeOrdered().toString();
+    this.row =
+        records.get(RuleProgress.KIND, id).orElseThrow(TrackedFileStore::concurrentChangeError);
   }
 
   /// Returns whether a file's list of companions is small enough to be stored.
@@ -138,11 +139,11 @@ final class TrackedFileStore {
     List<RecordChange> changes = new ArrayList<>();
     RuleProgress next = progress();
     long bytes = 0;
-    for (Transition one : transitions) {
-      if (one.before().equals(one.after())) {
+    for (Transition transition : transitions) {
+      if (transition.before().equals(transition.after())) {
         continue;
       }
-      List<RecordChange> own = changes(one);
+      List<RecordChange> own = changes(transition);
       if (changes.size() + own.size() >= RecordChange.COMMAND_CHANGES
           || bytes > RecordChange.COMMAND_BYTES / 2) {
         commit(next, changes);
@@ -151,8 +152,8 @@ final class TrackedFileStore {
       }
       changes.addAll(own);
       bytes += RecordChange.valueBytes(own);
-      next = one.before().isPresent() ? next.plus(one.before().get(), -1) : next;
-      next = one.after().isPresent() ? next.plus(one.after().get(), 1) : next;
+      next = transition.before().isPresent() ? next.plus(transition.before().get(), -1) : next;
+      next = transition.after().isPresent() ? next.plus(transition.after().get(), 1) : next;
     }
     if (!changes.isEmpty()) {
       commit(next, changes);
@@ -198,13 +199,13 @@ final class TrackedFileStore {
     records.change(
         Stream.concat(
                 together.stream(),
-                Stream.of(RuleProgress.KIND.replace(row, next.writtenBy(writer))))
+                Stream.of(RuleProgress.KIND.replace(row, next.writtenBy(instanceId))))
             .toList());
     row =
         records
             .get(RuleProgress.KIND, id)
-            .filter(it -> it.value().writer().equals(writer))
-            .orElseThrow(TrackedFileStore::overtaken);
+            .filter(it -> it.value().writer().equals(instanceId))
+            .orElseThrow(TrackedFileStore::concurrentChangeError);
   }
 
   private String stateKey(TrackedFile file) {
@@ -215,7 +216,7 @@ final class TrackedFileStore {
     return id + "/" + Sha256.of(companion.utf8()) + "/";
   }
 
-  private static MillraceException overtaken() {
+  private static MillraceException concurrentChangeError() {
     return new MillraceException(
         ErrorCode.PRECONDITION_FAILED, "rule: it has changed in the meantime: try again");
   }

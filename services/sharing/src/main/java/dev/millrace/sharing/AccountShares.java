@@ -41,19 +41,19 @@ public final class AccountShares {
 
   private final Links links;
   private final Records records;
-  private final Function<String, Optional<Caller>> accounts;
-  private final Supplier<List<LinkOperations.Colleague>> everyone;
+  private final Function<String, Optional<Caller>> findAccount;
+  private final Supplier<List<LinkOperations.Colleague>> allAccounts;
 
-  /// @param accounts finds an account that may sign in, by the name that a user typed
-  /// @param everyone lists the accounts that may sign in
+  /// @param findAccount finds an account that may sign in, by the name that a user typed
+  /// @param allAccounts lists the accounts that may sign in
   public AccountShares(
       Links links,
-      Function<String, Optional<Caller>> accounts,
-      Supplier<List<LinkOperations.Colleague>> everyone) {
-    this.everyone = everyone;
+      Function<String, Optional<Caller>> findAccount,
+      Supplier<List<LinkOperations.Colleague>> allAccounts) {
+    this.allAccounts = allAccounts;
     this.links = links;
     this.records = new Records(links.parts().catalog());
-    this.accounts = accounts;
+    this.findAccount = findAccount;
   }
 
   public void addTo(Handlers handlers) {
@@ -74,7 +74,7 @@ public final class AccountShares {
   public List<Grant> grants(String accountId) {
     return received(accountId).stream()
         .map(Row::value)
-        .filter(link -> link.target().folder() && works(link))
+        .filter(link -> link.target().folder() && isUsable(link))
         .map(link -> new Grant(link.target().bucket().value(), link.target().path(), link.rights()))
         .toList();
   }
@@ -90,7 +90,7 @@ public final class AccountShares {
       if (!file.folder()
           && !caller.may(Right.READ, file.bucket(), file.path())
           && !denials.mayDeny(caller, S3Action.GET_OBJECT, file)
-          && works(row.value())) {
+          && isUsable(row.value())) {
         Optional<Listed> current = records.versions().current(file).findFirst();
         files.add(
             new FindOperations.Match(
@@ -110,7 +110,7 @@ public final class AccountShares {
   private Optional<Caller> byFullName(Caller caller, String typed) {
     var query = new NameQuery(typed);
     List<LinkOperations.Colleague> similar =
-        everyone.get().stream()
+        allAccounts.get().stream()
             .filter(it ->
                 !it.name().equals(caller.name())
                     && it.fullName().filter(query::matches).isPresent())
@@ -120,7 +120,7 @@ public final class AccountShares {
             .filter(it -> words(it.fullName().orElseThrow()).equals(words(typed)))
             .toList();
     if (equal.size() == 1 || similar.isEmpty()) {
-      return equal.stream().findFirst().flatMap(it -> accounts.apply(it.name()));
+      return equal.stream().findFirst().flatMap(it -> findAccount.apply(it.name()));
     }
     throw new MillraceException(
         ErrorCode.NO_SUCH_RECORD,
@@ -140,14 +140,14 @@ public final class AccountShares {
   private LinkOperations.Colleagues colleagues(Caller caller, KeyScope scope) {
     links.requireRights(caller, scope, Set.of(Right.READ));
     return new LinkOperations.Colleagues(
-        everyone.get().stream()
+        allAccounts.get().stream()
             .filter(it -> !it.name().equals(caller.name()))
             .limit(MAX_COLLEAGUES)
             .toList());
   }
 
-  private boolean works(StoredLink link) {
-    return links.permitted(link) && !links.isDeleted(link);
+  private boolean isUsable(StoredLink link) {
+    return links.isStillPermitted(link) && !links.isDeleted(link);
   }
 
   private List<Row<StoredLink>> received(String accountId) {
@@ -165,8 +165,8 @@ public final class AccountShares {
       throw MillraceException.invalid(
           "permissions: a share can't grant these: use read, or for a folder, also write and delete");
     }
-    Caller to =
-        accounts
+    Caller recipient =
+        findAccount
             .apply(request.user())
             .or(() -> byFullName(caller, request.user()))
             .filter(it -> !it.id().equals(caller.id()))
@@ -175,7 +175,7 @@ public final class AccountShares {
                     ErrorCode.NO_SUCH_RECORD,
                     "account '%s': there is no other user with this name: ask your colleague for their account name"
                         .formatted(Text.printable(request.user()))));
-    List<Row<StoredLink>> before = received(to.id());
+    List<Row<StoredLink>> before = received(recipient.id());
     Optional<Row<StoredLink>> replaced =
         before.stream()
             .filter(row ->
@@ -186,9 +186,9 @@ public final class AccountShares {
       throw new MillraceException(
           ErrorCode.TOO_LARGE,
           "account '%s': it has %s shares: revoke some, or ask your administrator to grant it permissions"
-              .formatted(to.name(), MAX_RECEIVED));
+              .formatted(recipient.name(), MAX_RECEIVED));
     }
-    Link made =
+    Link created =
         links.create(
             caller,
             new LinkOperations.CreateLink(
@@ -198,7 +198,7 @@ public final class AccountShares {
                 Optional.of(0L),
                 Optional.empty(),
                 Optional.empty()),
-            Optional.of(new StoredLink.Recipient(to.id(), to.name(), rights)),
+            Optional.of(new StoredLink.Recipient(recipient.id(), recipient.name(), rights)),
             Optional.empty());
     links
         .parts()
@@ -206,8 +206,14 @@ public final class AccountShares {
         .record(
             caller,
             "share-with",
-            to.name() + " " + request.bucket() + "/" + request.path() + " " + Right.words(rights));
+            recipient.name()
+                + " "
+                + request.bucket()
+                + "/"
+                + request.path()
+                + " "
+                + Right.words(rights));
     replaced.ifPresent(row -> links.revoke(caller, row.key()));
-    return made;
+    return created;
   }
 }

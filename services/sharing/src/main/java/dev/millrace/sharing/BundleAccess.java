@@ -36,10 +36,10 @@ final class BundleAccess implements PublicLinks.OpenLink {
 
   /// An arbitrary member, used for the expiry, download limit and download count, which are the
   /// same for all members.
-  private final LinkAccess any;
+  private final LinkAccess anyMember;
 
   BundleAccess(List<LinkAccess> all) {
-    any = all.stream().findFirst().orElseThrow(LinkErrors::unknown);
+    anyMember = all.stream().findFirst().orElseThrow(LinkErrors::unknown);
     Map<String, Integer> numbers = new HashMap<>();
     for (LinkAccess member : all) {
       for (String folder = KeyPaths.parent(member.about().name() + "/");
@@ -50,50 +50,50 @@ final class BundleAccess implements PublicLinks.OpenLink {
     }
     for (LinkAccess member : all) {
       String name = member.about().name() + (member.about().folder() ? "/" : "");
-      String free;
+      String uniqueName;
       do {
-        free = KeyPaths.numbered(name, numbers.merge(name, 1, Integer::sum));
-      } while (parents.contains(free) || members.putIfAbsent(free, member) != null);
+        uniqueName = KeyPaths.numbered(name, numbers.merge(name, 1, Integer::sum));
+      } while (parents.contains(uniqueName) || members.putIfAbsent(uniqueName, member) != null);
     }
   }
 
   @Override
   public About about() {
-    About one = any.about();
+    About one = anyMember.about();
     return new About(
         one.sharedBy(), "Shared files", true, one.expiresMillis(), one.limit(), one.downloads());
   }
 
   @Override
   public Optional<String> sharedByFullName() {
-    return any.sharedByFullName();
+    return anyMember.sharedByFullName();
   }
 
   @Override
   public PublicLinks.PreviewSource preview(String path) {
-    return member(path).preview(below(path));
+    return member(path).preview(pathWithinMember(path));
   }
 
   @Override
   public String pass() {
-    return any.pass();
+    return anyMember.pass();
   }
 
   @Override
   public void requireDownloadsLeft() {
-    any.requireDownloadsLeft();
+    anyMember.requireDownloadsLeft();
   }
 
   @Override
   public Entry stat(String path) {
-    return under(top(path), member(path).stat(below(path)));
+    return withPrefix(memberPath(path), member(path).stat(pathWithinMember(path)));
   }
 
   @Override
   public Listing list(String path, Optional<String> after) {
     if (parents.contains(path)) {
       List<String> names =
-          working(path, after.orElse(""))
+          usableMembers(path, after.orElse(""))
               .map(name -> child(path, name))
               .filter(name -> name.compareTo(after.orElse("")) > 0)
               .distinct()
@@ -104,46 +104,46 @@ final class BundleAccess implements PublicLinks.OpenLink {
           names.stream().filter(it -> !it.endsWith("/")).map(this::stat).toList(),
           names.stream().skip(LinkAccess.PAGE_ENTRIES - 1).findFirst());
     }
-    String top = top(path);
-    Listing inner = member(path).list(below(path), after);
+    String top = memberPath(path);
+    Listing inner = member(path).list(pathWithinMember(path), after);
     return new Listing(
         inner.folders().stream().map(top::concat).toList(),
-        inner.files().stream().map(it -> under(top, it)).toList(),
+        inner.files().stream().map(it -> withPrefix(top, it)).toList(),
         inner.next());
   }
 
   @Override
   public OpenObject open(String path, Function<ObjectInfo, ByteRange> choice) {
-    return member(path).open(below(path), choice);
+    return member(path).open(pathWithinMember(path), choice);
   }
 
   @Override
   public LinkPlan plan(String path, String name, long from) {
-    return member(path).plan(below(path), name, from);
+    return member(path).plan(pathWithinMember(path), name, from);
   }
 
   @Override
   public void zip(String path, Consumer<Consumer<OutputStream>> sender) {
     if (parents.contains(path)) {
-      any.zip(
-          working(path, "")
+      anyMember.zip(
+          usableMembers(path, "")
               .map(name -> member(name).asPart(name.substring(path.length())))
               .toList(),
           sender);
     } else {
-      member(path).zip(below(path), sender);
+      member(path).zip(pathWithinMember(path), sender);
     }
   }
 
-  private Stream<String> working(String folder, String after) {
+  private Stream<String> usableMembers(String folder, String after) {
     return members.tailMap(after, false).entrySet().stream()
-        .filter(it -> it.getKey().startsWith(folder) && it.getValue().works())
+        .filter(it -> it.getKey().startsWith(folder) && it.getValue().isUsable())
         .map(Map.Entry::getKey);
   }
 
   private LinkAccess member(String path) {
-    return Optional.ofNullable(members.get(top(path)))
-        .filter(LinkAccess::works)
+    return Optional.ofNullable(members.get(memberPath(path)))
+        .filter(LinkAccess::isUsable)
         .orElseThrow(LinkErrors::noFile);
   }
 
@@ -154,16 +154,16 @@ final class BundleAccess implements PublicLinks.OpenLink {
   }
 
   /// Returns the path of the member folder that contains `path`, or `path` itself if there is none.
-  private String top(String path) {
+  private String memberPath(String path) {
     String name = members.floorKey(path);
     return name != null && name.endsWith("/") && path.startsWith(name) ? name : path;
   }
 
-  private String below(String path) {
-    return path.substring(top(path).length());
+  private String pathWithinMember(String path) {
+    return path.substring(memberPath(path).length());
   }
 
-  private static Entry under(String top, Entry entry) {
+  private static Entry withPrefix(String top, Entry entry) {
     return new Entry(top + entry.path(), entry.sizeBytes(), entry.createdMillis());
   }
 }

@@ -58,7 +58,8 @@ record Bundles(Links links, FileLinks fileLinks, Records records) {
     List<Target> targets =
         items.stream().map(it -> links.target(caller, it, first.rights())).toList();
     for (Target target :
-        numbered(request.keepFolders().orElse(false) ? withFolders(targets) : targets)) {
+        numbered(
+            request.keepFolders().orElse(false) ? withDistinguishingFolders(targets) : targets)) {
       StoredLink member = first.with(target).with(BundleRole.MEMBER);
       links.requireExisting(member.target(), false);
       List<RecordChange> changes =
@@ -87,7 +88,7 @@ record Bundles(Links links, FileLinks fileLinks, Records records) {
     return links.view(caller, new Row<>(id, 0, head));
   }
 
-  private List<Target> withFolders(List<Target> targets) {
+  private List<Target> withDistinguishingFolders(List<Target> targets) {
     List<String> names =
         KeyPaths.distinctNames(targets.stream().map(it -> it.scope().toString()).toList());
     if (names.stream().allMatch(it -> KeyPaths.parent(it).isEmpty())) {
@@ -107,16 +108,16 @@ record Bundles(Links links, FileLinks fileLinks, Records records) {
   /// Adds a number to each duplicate name. The numbered name is stored, so that when one file is
   /// erased, its name in the bundle never passes to another file.
   private static List<Target> numbered(List<Target> targets) {
-    Set<String> own = targets.stream().map(Target::shownName).collect(Collectors.toSet());
+    Set<String> originalNames = targets.stream().map(Target::shownName).collect(Collectors.toSet());
     Map<String, Integer> numbers = new HashMap<>();
     List<Target> result = new ArrayList<>();
     for (Target target : targets) {
       String name = target.shownName();
-      String free;
+      String uniqueName;
       do {
-        free = KeyPaths.numbered(name, numbers.merge(name, 1, Integer::sum));
-      } while (!free.equals(name) && own.contains(free));
-      result.add(free.equals(name) ? target : named(target, free));
+        uniqueName = KeyPaths.numbered(name, numbers.merge(name, 1, Integer::sum));
+      } while (!uniqueName.equals(name) && originalNames.contains(uniqueName));
+      result.add(uniqueName.equals(name) ? target : named(target, uniqueName));
     }
     return result;
   }

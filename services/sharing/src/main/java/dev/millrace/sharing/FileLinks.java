@@ -114,7 +114,9 @@ public final class FileLinks {
                 ? Optional.of(row)
                 : records
                     .get(StoredLink.KIND, row.value().secret().id())
-                    .map(head -> new Row<>(id, row.revision(), row.value().under(head.value()))));
+                    .map(head ->
+                        new Row<>(
+                            id, row.revision(), row.value().withTermsAndUsageOf(head.value()))));
   }
 
   /// Removes the names of the people who uploaded these versions from all upload links. Call it
@@ -201,19 +203,19 @@ public final class FileLinks {
   ///
   /// @param history the key's versions, newest first
   private static boolean wasDeleted(List<Listed> history, VersionId id, long sharedMillis) {
-    Set<ContentTag> above = new HashSet<>();
+    Set<ContentTag> newerContents = new HashSet<>();
     boolean deleted = false;
     for (Listed entry : history) {
       if (entry.deleteMarker()) {
         deleted |= entry.storedMillis() >= sharedMillis;
         continue;
       }
-      deleted &= !above.contains(ContentTag.of(entry));
+      deleted &= !newerContents.contains(ContentTag.of(entry));
       if (entry.version().equals(id)) {
         return deleted;
       }
       if (!deleted) {
-        above.add(ContentTag.of(entry));
+        newerContents.add(ContentTag.of(entry));
       }
     }
     return true;
@@ -258,7 +260,7 @@ public final class FileLinks {
 
   /// Returns the record changes that make a link follow its file. A link to the name of a deleted
   /// file is suspended, because another file may have the new name.
-  List<RecordChange> moving(FileLink link, MovedKey key) {
+  List<RecordChange> changesForMove(FileLink link, MovedKey key) {
     Optional<Row<StoredLink>> row = records.get(StoredLink.KIND, link.id());
     if (row.isEmpty()) {
       return List.of();

@@ -67,7 +67,7 @@ final class LinkAccess implements PublicLinks.OpenLink {
       Row<StoredLink> row,
       Caller visitor,
       String pass,
-      Consumer<ObjectInfo> requests,
+      Consumer<ObjectInfo> partialDownloadCounter,
       SharedReads reads,
       Handlers handlers) {
     this.handlers = handlers;
@@ -79,13 +79,13 @@ final class LinkAccess implements PublicLinks.OpenLink {
     this.target = link.target();
     this.visitor = visitor;
     this.pass = pass;
-    this.partialDownloadCounter = requests;
+    this.partialDownloadCounter = partialDownloadCounter;
   }
 
   @Override
   public About about() {
-    String whole = target.bucket() + "/" + target.path();
-    String name = target.folder() ? whole.substring(0, whole.length() - 1) : whole;
+    String fullPath = target.bucket() + "/" + target.path();
+    String name = target.folder() ? fullPath.substring(0, fullPath.length() - 1) : fullPath;
     return new About(
         link.userId().equals(Caller.HOME.id()) ? Optional.empty() : Optional.of(link.userName()),
         target.name().orElse(name.substring(name.lastIndexOf('/') + 1)),
@@ -178,24 +178,25 @@ final class LinkAccess implements PublicLinks.OpenLink {
   @Override
   public Listing list(String path, Optional<String> after) {
     String prefix = prefix(path);
-    int begin = target.path().length();
+    int rootLength = target.path().length();
     var cursor = after.map(it -> new ListRequest.Cursor(target.path() + it, Optional.empty()));
     ListPage page =
         LinkErrors.hidingNames(() ->
             files.list(new ListRequest(target.bucket(), prefix, "/", false, cursor, PAGE_ENTRIES)));
     audit("link-view", path);
     return new Listing(
-        page.commonPrefixes().stream().map(it -> it.substring(begin)).toList(),
+        page.commonPrefixes().stream().map(it -> it.substring(rootLength)).toList(),
         page.entries().stream()
             .filter(it -> !it.key().value().equals(prefix))
             .map(it ->
-                new Entry(it.key().value().substring(begin), it.sizeBytes(), it.createdMillis()))
+                new Entry(
+                    it.key().value().substring(rootLength), it.sizeBytes(), it.createdMillis()))
             .toList(),
-        page.next().map(it -> it.key().substring(begin)));
+        page.next().map(it -> it.key().substring(rootLength)));
   }
 
   @Override
-  public OpenObject open(String path, Function<ObjectInfo, ByteRange> choice) {
+  public OpenObject open(String path, Function<ObjectInfo, ByteRange> rangeSelector) {
     ObjectRef ref = ref(path);
     var whole = new AtomicBoolean();
     OpenObject object =
@@ -203,7 +204,7 @@ final class LinkAccess implements PublicLinks.OpenLink {
             reads.open(
                 ref,
                 version -> {
-                  ByteRange range = choice.apply(version);
+                  ByteRange range = rangeSelector.apply(version);
                   whole.set(range.equals(ByteRange.whole()));
                   return range;
                 }));
@@ -242,7 +243,7 @@ final class LinkAccess implements PublicLinks.OpenLink {
                 .find(id)
                 .filter(row ->
                     row.value().terms().equals(link.terms())
-                        && links.permitted(row.value())
+                        && links.isStillPermitted(row.value())
                         && !links.isDeleted(row.value()))
                 .isPresent());
   }
@@ -264,7 +265,7 @@ final class LinkAccess implements PublicLinks.OpenLink {
     requireDownloadsLeft();
     try (FolderZip zip = LinkErrors.hidingNames(() -> FolderZip.of(files, parts))) {
       sender.accept(sink -> {
-        var _ = admit(LinkAccess::unresumable);
+        var _ = countRequest(LinkAccess::countUnresumableDownload);
         parts.forEach(part -> audit("link-download", part.scope()));
         write(
             out ->
@@ -281,17 +282,17 @@ final class LinkAccess implements PublicLinks.OpenLink {
   }
 
   /// Returns whether the link's creator may still share its file, and the file isn't deleted.
-  boolean works() {
-    return LinkErrors.hidingNames(() -> links.permitted(link) && !links.isDeleted(link));
+  boolean isUsable() {
+    return LinkErrors.hidingNames(() -> links.isStillPermitted(link) && !links.isDeleted(link));
   }
 
-  private static Admission unresumable(LinkUsage usage) {
+  private static Admission countUnresumableDownload(LinkUsage usage) {
     return new Admission(usage.plusOne(), 0, false);
   }
 
   /// Counts a request in the link's record. The update is conditional, so the download limit holds
   /// even if several gateways count concurrently.
-  private Admission admit(Function<LinkUsage, Admission> charge) {
+  private Admission countRequest(Function<LinkUsage, Admission> charge) {
     return links.update(
         id,
         () -> {
@@ -314,7 +315,7 @@ final class LinkAccess implements PublicLinks.OpenLink {
 
   /// Records that a request has ended, and refunds the bytes that were charged to its download but
   /// not sent.
-  private void refundUnsentBytes(long number, long unsentBytes) {
+  private void refundUnsentBytes(long downloadNumber, long unsentBytes) {
     try {
       var _ =
           links.update(
@@ -322,7 +323,8 @@ final class LinkAccess implements PublicLinks.OpenLink {
               () -> {
                 Optional<Row<StoredLink>> row = links.find(id);
                 row.ifPresent(it ->
-                    links.store(it, it.value().usage().afterRequest(number, unsentBytes, now())));
+                    links.store(
+                        it, it.value().usage().afterRequest(downloadNumber, unsentBytes, now())));
                 return row;
               });
     } catch (MillraceException e) {
@@ -365,11 +367,11 @@ final class LinkAccess implements PublicLinks.OpenLink {
     @Override
     public void writeTo(OutputStream sink) {
       if (link.terms().limit().isEmpty()) {
-        begin(part().offset() > 0 || admit(LinkAccess::unresumable).resumed());
+        begin(part().offset() > 0 || countRequest(LinkAccess::countUnresumableDownload).resumed());
         write(object::writeTo, sink);
         return;
       }
-      Admission admission = admit(usage -> usage.admit(request(object), now()));
+      Admission admission = countRequest(usage -> usage.admit(request(object), now()));
       begin(admission.resumed());
       var counted = new CountingOutput(sink);
       try {

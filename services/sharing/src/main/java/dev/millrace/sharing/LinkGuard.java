@@ -26,14 +26,14 @@ public final class LinkGuard implements PublicLinks {
   private final SharedReads reads;
   private final DenyCheck denials;
   private final Handlers handlers;
-  private final Consumer<ObjectInfo> requests;
+  private final Consumer<ObjectInfo> partialDownloadCounter;
 
-  /// @param requests counts a download that doesn't ask for the whole version. The store counts
-  ///   whole downloads itself
+  /// @param partialDownloadCounter counts a download that doesn't ask for the whole version. The
+  ///   store counts whole downloads itself
   public LinkGuard(
       Links links,
       PasswordThrottle throttle,
-      Consumer<ObjectInfo> requests,
+      Consumer<ObjectInfo> partialDownloadCounter,
       SharedReads reads,
       DenyCheck denials,
       Handlers handlers) {
@@ -42,12 +42,12 @@ public final class LinkGuard implements PublicLinks {
     this.reads = reads;
     this.links = links;
     this.throttle = throttle;
-    this.requests = requests;
+    this.partialDownloadCounter = partialDownloadCounter;
   }
 
   @Override
-  public OpenLink open(String text, Visitor visitor) {
-    var token = new LinkToken(text);
+  public OpenLink open(String tokenText, Visitor visitor) {
+    var token = new LinkToken(tokenText);
     Row<StoredLink> row =
         LinkErrors.hidingNames(() ->
                 links.find(token.id()).filter(it -> token.hasHash(it.value().secret().hash())))
@@ -66,12 +66,15 @@ public final class LinkGuard implements PublicLinks {
               link.target().bucket() + "/" + link.target().path());
       throw refusal.get();
     }
-    Optional<String> hash = link.terms().passwordHash();
-    if (hash.isPresent()
-        && visitor.pass().filter(pass -> token.accepts(pass, hash.get(), now)).isEmpty()) {
+    Optional<String> passwordHash = link.terms().passwordHash();
+    if (passwordHash.isPresent()
+        && visitor
+            .pass()
+            .filter(pass -> token.isValidPass(pass, passwordHash.get(), now))
+            .isEmpty()) {
       checkPassword(row, visitor);
     }
-    String pass = hash.map(it -> token.pass(it, now)).orElse("");
+    String pass = passwordHash.map(it -> token.pass(it, now)).orElse("");
     List<LinkAccess> members =
         LinkErrors.hidingNames(() ->
             links
@@ -82,7 +85,7 @@ public final class LinkGuard implements PublicLinks {
                         new Row<>(row.key(), row.revision(), it),
                         Caller.anonymous(visitor.address()),
                         pass,
-                        requests,
+                        partialDownloadCounter,
                         reads,
                         handlers))
                 .toList());
@@ -97,15 +100,15 @@ public final class LinkGuard implements PublicLinks {
             .find(id)
             .filter(it ->
                 it.value().isFor(caller)
-                    && links.permitted(it.value())
+                    && links.isStillPermitted(it.value())
                     && !links.isDeleted(it.value()))
             .orElseThrow(LinkErrors::unknown);
     denials.require(caller, S3Action.GET_OBJECT, row.value().target().scope(), "shared file");
-    return new LinkAccess(links, row, caller, "", requests, reads, handlers);
+    return new LinkAccess(links, row, caller, "", partialDownloadCounter, reads, handlers);
   }
 
   private Optional<MillraceException> refusal(StoredLink link, Visitor visitor, long now) {
-    if (!links.permitted(link)) {
+    if (!links.isStillPermitted(link)) {
       return Optional.of(LinkErrors.unknown());
     }
     if (link.expired(now)) {

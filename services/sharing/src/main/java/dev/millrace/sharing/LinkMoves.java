@@ -80,7 +80,7 @@ public final class LinkMoves implements MoveParticipant {
         .map(Row::value)
         .filter(it ->
             !link.suspended() && !it.usedUp() && !it.expired(links.parts().clock().currentMillis()))
-        .filter(links::permitted);
+        .filter(links::isStillPermitted);
   }
 
   /// Describes what a move does to a link. A link to several files has one record per file, and the
@@ -100,7 +100,8 @@ public final class LinkMoves implements MoveParticipant {
           Outcome.STAYS,
           "will be suspended, because it would also expose the other files at the destination");
     }
-    return links.permitted(link.with(fileLinks.target(link.target(), to, link.target().version())))
+    return links.isStillPermitted(
+                link.with(fileLinks.target(link.target(), to, link.target().version())))
             || rightsFollow(move, link)
         ? new Change(id, Outcome.FOLLOWS, "will move with the files")
         : new Change(
@@ -115,7 +116,7 @@ public final class LinkMoves implements MoveParticipant {
     KeyScope scope = link.target().scope();
     return !move.leaveRights()
         && links.parts().callers().apply(link.userId()).stream()
-            .flatMap(maker -> maker.grants().stream())
+            .flatMap(creator -> creator.grants().stream())
             .filter(grant -> grant.allows(Right.SHARE, scope.bucket(), scope.path()))
             .anyMatch(
                 grant -> move.target(new KeyScope(scope.bucket(), grant.prefix())).isPresent());
@@ -128,13 +129,13 @@ public final class LinkMoves implements MoveParticipant {
   /// Describes the links that don't move, but that gain or lose access to the moved files. Folder
   /// shares count as their recipients' permissions, and are reported with those.
   private List<Effect> changesOfAccess(Move move) {
-    List<KeyScope> above =
+    List<KeyScope> ancestorFolders =
         Stream.concat(move.sources().stream(), move.targets().stream())
             .flatMap(name -> name.withAncestors().stream().skip(name.path().isEmpty() ? 0 : 1))
             .distinct()
             .toList();
     List<Effect> effects = new ArrayList<>();
-    Stream.concat(fileLinks.to(above).stream(), fileLinks.within(move.targets()).stream())
+    Stream.concat(fileLinks.to(ancestorFolders).stream(), fileLinks.within(move.targets()).stream())
         .distinct()
         .filter(link -> link.version().isEmpty() && move.target(link.scope()).isEmpty())
         .flatMap(link -> usable(link).stream())
@@ -193,7 +194,7 @@ public final class LinkMoves implements MoveParticipant {
     for (FileLink link : fileLinks.within(move.sources())) {
       MovedKey key = byName.get(link.scope());
       if (key != null && !link.scope().folder()) {
-        changes.addAll(fileLinks.moving(link, key));
+        changes.addAll(fileLinks.changesForMove(link, key));
         changes.add(audit.entry(move.caller(), "move-link", subject(link, key.to())));
       }
     }

@@ -66,7 +66,7 @@ final class LinkToken {
   }
 
   boolean hasHash(String hash) {
-    return same(hash(), hash);
+    return constantTimeEquals(hash(), hash);
   }
 
   /// Returns a pass: a temporary token, valid for 12 hours, which proves that a visitor knew the
@@ -75,9 +75,10 @@ final class LinkToken {
     return signed(passwordHash, Long.toString(nowMillis + PASS_MILLIS));
   }
 
-  boolean accepts(String pass, String passwordHash, long nowMillis) {
+  boolean isValidPass(String pass, String passwordHash, long nowMillis) {
     String until = pass.substring(0, Math.max(0, pass.indexOf('.')));
-    return same(pass, signed(passwordHash, until)) && nowMillis < Long.parseLong(until);
+    return constantTimeEquals(pass, signed(passwordHash, until))
+        && nowMillis < Long.parseLong(until);
   }
 
   private String signed(String passwordHash, String until) {
@@ -89,7 +90,7 @@ final class LinkToken {
     return HEX.formatHex(mac.doFinal(text.getBytes(UTF_8)));
   }
 
-  private static boolean same(String a, String b) {
+  private static boolean constantTimeEquals(String a, String b) {
     return MessageDigest.isEqual(a.getBytes(UTF_8), b.getBytes(UTF_8));
   }
 }

@@ -30,7 +30,7 @@ record LinkUsage(long downloads, List<Download> resumable) {
 
   /// The amount that a resuming client is assumed to have received already: about one packet. If
   /// half of the file is less than this, half of the file is assumed instead.
-  private static final long ARRIVED_BYTES = 1024;
+  private static final long MIN_RECEIVED_BYTES = 1024;
 
   /// One download, which may consist of several range requests.
   ///
@@ -47,8 +47,9 @@ record LinkUsage(long downloads, List<Download> resumable) {
       boolean complete,
       long lastMillis) {
     long leftBytes() {
-      long onItsWay = Math.min(IN_FLIGHT_BYTES, Math.max(sizeBytes / 2, sizeBytes - ARRIVED_BYTES));
-      return sizeBytes + (complete ? onItsWay : sizeBytes - 1) - chargedBytes;
+      long inFlightBytes =
+          Math.min(IN_FLIGHT_BYTES, Math.max(sizeBytes / 2, sizeBytes - MIN_RECEIVED_BYTES));
+      return sizeBytes + (complete ? inFlightBytes : sizeBytes - 1) - chargedBytes;
     }
 
     Download with(long charged, boolean nowComplete, long millis) {
@@ -71,22 +72,22 @@ record LinkUsage(long downloads, List<Download> resumable) {
   /// Charges a request. The caller must refuse it if it isn't a resumption and the limit has been
   /// reached.
   Admission admit(Request request, long nowMillis) {
-    List<Download> open = new ArrayList<>(open(nowMillis));
+    List<Download> unexpired = new ArrayList<>(open(nowMillis));
     long length = request.part().length();
     Optional<Download> earlier =
-        open.reversed().stream()
+        unexpired.reversed().stream()
             .filter(one -> one.address.equals(request.address()))
             .filter(one -> one.version.equals(request.version()))
             .filter(one -> request.part().offset() > 0 && length <= one.leftBytes())
             .findFirst();
     if (earlier.isPresent()) {
       Download resumed = earlier.get();
-      open.remove(resumed);
-      open.add(resumed.with(resumed.chargedBytes + length, resumed.complete, nowMillis));
-      return new Admission(new LinkUsage(downloads, open), resumed.number, true);
+      unexpired.remove(resumed);
+      unexpired.add(resumed.with(resumed.chargedBytes + length, resumed.complete, nowMillis));
+      return new Admission(new LinkUsage(downloads, unexpired), resumed.number, true);
     }
     long number = downloads + 1;
-    open.add(
+    unexpired.add(
         new Download(
             number,
             request.address(),
@@ -95,10 +96,11 @@ record LinkUsage(long downloads, List<Download> resumable) {
             length,
             false,
             nowMillis));
-    if (open.size() > MAX_RESUMABLE) {
-      open.remove(open.stream().filter(Download::complete).findFirst().orElse(open.getFirst()));
+    if (unexpired.size() > MAX_RESUMABLE) {
+      unexpired.remove(
+          unexpired.stream().filter(Download::complete).findFirst().orElse(unexpired.getFirst()));
     }
-    return new Admission(new LinkUsage(number, open), number, false);
+    return new Admission(new LinkUsage(number, unexpired), number, false);
   }
 
   /// Counts one more download, which can't be resumed.

@@ -111,7 +111,8 @@ public final class Links {
         (caller, request) -> UploadLink.create(this, caller, request));
     handlers.add(LinkOperations.CREATE_BUNDLE_LINK, new Bundles(this, fileLinks, records)::create);
     handlers.add(LinkOperations.LIST_LINKS, this::list);
-    handlers.add(LinkOperations.GET_LINK, (caller, it) -> view(caller, visible(caller, it.id())));
+    handlers.add(
+        LinkOperations.GET_LINK, (caller, it) -> view(caller, requireVisible(caller, it.id())));
     handlers.add(LinkOperations.CHANGE_LINK, this::change);
     handlers.addAction(LinkOperations.REVOKE_LINK, (caller, it) -> revoke(caller, it.id()));
     exports.add(
@@ -135,7 +136,7 @@ public final class Links {
   /// Returns a link for each member of a bundle, or the link itself if it isn't a bundle.
   Stream<StoredLink> members(StoredLink link) {
     return link.is(BundleRole.HEAD)
-        ? fileLinks.members(link).map(row -> row.value().under(link))
+        ? fileLinks.members(link).map(row -> row.value().withTermsAndUsageOf(link))
         : Stream.of(link);
   }
 
@@ -161,15 +162,15 @@ public final class Links {
   }
 
   /// Returns whether the link's creator would still be allowed to create it.
-  boolean permitted(StoredLink link) {
+  boolean isStillPermitted(StoredLink link) {
     if (link.is(BundleRole.HEAD)) {
-      return members(link).anyMatch(this::permitted);
+      return members(link).anyMatch(this::isStillPermitted);
     }
     Target target = link.target();
     try {
-      Optional<Caller> maker = parts.callers().apply(link.userId());
-      maker.ifPresent(caller -> requireRights(caller, target.scope(), link.rights()));
-      return maker.isPresent()
+      Optional<Caller> creator = parts.callers().apply(link.userId());
+      creator.ifPresent(caller -> requireRights(caller, target.scope(), link.rights()));
+      return creator.isPresent()
           && link.recipient().map(to -> parts.callers().apply(to.id()).isPresent()).orElse(true)
           && fileLinks.bucketId(target.bucket()) == target.bucketId();
     } catch (MillraceException e) {
@@ -180,23 +181,24 @@ public final class Links {
     }
   }
 
-  void requireRights(Caller caller, KeyScope scope, Set<Right> given) {
+  void requireRights(Caller caller, KeyScope scope, Set<Right> grantedRights) {
     parts.rights().require(caller, Right.SHARE, scope.bucket(), scope.path());
-    given.forEach(right -> parts.rights().require(caller, right, scope.bucket(), scope.path()));
+    grantedRights.forEach(
+        right -> parts.rights().require(caller, right, scope.bucket(), scope.path()));
   }
 
   boolean isDeleted(StoredLink link) {
     if (link.is(BundleRole.HEAD)) {
       return members(link).allMatch(this::isDeleted);
     }
-    return link.outlastsFiles()
+    return link.worksWhenEmpty()
         ? link.target().suspendedOver().isPresent()
         : fileLinks.isDeleted(link);
   }
 
   /// Returns the active links among those given, as the caller sees them. It doesn't check
   /// permissions.
-  public List<Link> working(Caller caller, List<FileLinks.FileLink> links) {
+  public List<Link> activeLinks(Caller caller, List<FileLinks.FileLink> links) {
     return links.stream()
         .flatMap(link -> find(link.id()).stream())
         .map(row -> view(caller, row))
@@ -204,8 +206,8 @@ public final class Links {
         .toList();
   }
 
-  /// Counts the distinct links in a list returned by [#working], in which a link to several files
-  /// appears once for each file.
+  /// Counts the distinct links in a list returned by [#activeLinks], in which a link to several
+  /// files appears once for each file.
   public int count(List<Link> working) {
     return (int)
         working.stream()
@@ -234,13 +236,18 @@ public final class Links {
     return uploadLinks(caller)
         .flatMap(row -> {
           StoredLink link = row.value();
-          Allowance own = link.uploads().orElseThrow();
-          Allowance real = UploadLink.withinQuota(parts.catalog(), link.target(), own);
-          boolean full = link.with(real).usedUp() && !link.expired(parts.clock().currentMillis());
+          Allowance linkAllowance = link.uploads().orElseThrow();
+          Allowance effectiveAllowance =
+              UploadLink.withinQuota(parts.catalog(), link.target(), linkAllowance);
+          boolean full =
+              link.with(effectiveAllowance).usedUp()
+                  && !link.expired(parts.clock().currentMillis());
           return full || link.refusedMillis().isPresent()
               ? Stream.of(
                   new FullLink(
-                      view(caller, row), link.refusedMillis(), !link.usedUp() && !real.equals(own)))
+                      view(caller, row),
+                      link.refusedMillis(),
+                      !link.usedUp() && !effectiveAllowance.equals(linkAllowance)))
               : Stream.empty();
         });
   }
@@ -252,13 +259,15 @@ public final class Links {
         .stream()
         .flatMap(row -> find(row.value().id()).stream())
         .filter(row ->
-            row.value().uploads().isPresent() && permitted(row.value()) && !isDeleted(row.value()));
+            row.value().uploads().isPresent()
+                && isStillPermitted(row.value())
+                && !isDeleted(row.value()));
   }
 
   /// Checks the caller's permissions on the requested file or folder, and returns it as a link
   /// target.
-  Target target(Caller caller, CreateLink request, Set<Right> given) {
-    requireRights(caller, new KeyScope(request.bucket(), request.path()), given);
+  Target target(Caller caller, CreateLink request, Set<Right> grantedRights) {
+    requireRights(caller, new KeyScope(request.bucket(), request.path()), grantedRights);
     return new Target(
         request.bucket(),
         fileLinks.bucketId(request.bucket()),
@@ -297,7 +306,7 @@ public final class Links {
             Optional.empty(),
             Optional.empty(),
             Optional.empty());
-    requireExisting(target, link.outlastsFiles());
+    requireExisting(target, link.worksWhenEmpty());
     return link;
   }
 
@@ -395,16 +404,16 @@ public final class Links {
   }
 
   private Link change(Caller caller, ChangeLink request) {
-    StoredLink seen = visible(caller, request.id()).value();
-    if (!seen.userId().equals(caller.id())) {
+    StoredLink current = requireVisible(caller, request.id()).value();
+    if (!current.userId().equals(caller.id())) {
       throw new MillraceException(
           ErrorCode.ACCESS_DENIED,
           "link " + request.id() + ": only its creator can change it: revoke it instead");
     }
-    members(seen).forEach(it -> requireRights(caller, it.target().scope(), it.rights()));
-    if (seen.recipient().isPresent()
-        || seen.is(BundleRole.MEMBER)
-        || (seen.uploads().isPresent() && request.limit().orElse(0L) != 0)) {
+    members(current).forEach(it -> requireRights(caller, it.target().scope(), it.rights()));
+    if (current.recipient().isPresent()
+        || current.is(BundleRole.MEMBER)
+        || (current.uploads().isPresent() && request.limit().orElse(0L) != 0)) {
       throw invalid(
           "link "
               + request.id()
@@ -415,7 +424,7 @@ public final class Links {
     return update(
         request.id(),
         () -> {
-          Row<StoredLink> row = visible(caller, request.id());
+          Row<StoredLink> row = requireVisible(caller, request.id());
           Terms old = row.value().terms();
           StoredLink link =
               row.value()
@@ -438,13 +447,13 @@ public final class Links {
     StoredLink link =
         find(id)
             .filter(row -> row.value().isFor(caller))
-            .orElseGet(() -> visible(caller, id))
+            .orElseGet(() -> requireVisible(caller, id))
             .value();
     fileLinks.revoke(id);
     parts.audit().record(caller, "revoke-link", link.subject(id, ""));
   }
 
-  private Row<StoredLink> visible(Caller caller, String id) {
+  private Row<StoredLink> requireVisible(Caller caller, String id) {
     return find(id)
         .filter(row -> caller.administrator() || row.value().userId().equals(caller.id()))
         .orElseThrow(() ->
@@ -507,6 +516,6 @@ public final class Links {
     if (link.usedUp()) {
       return State.USED_UP;
     }
-    return permitted(link) ? State.ACTIVE : State.SUSPENDED;
+    return isStillPermitted(link) ? State.ACTIVE : State.SUSPENDED;
   }
 }

@@ -144,7 +144,7 @@ record StoredLink(
   }
 
   /// Whether the link also works while its folder has no files.
-  boolean outlastsFiles() {
+  boolean worksWhenEmpty() {
     return target.folder() && (uploads.isPresent() || recipient.isPresent());
   }
 
@@ -157,7 +157,7 @@ record StoredLink(
   }
 
   /// Returns this member with the terms and the usage of its bundle.
-  StoredLink under(StoredLink head) {
+  StoredLink withTermsAndUsageOf(StoredLink head) {
     return with(head.terms).with(head.usage);
   }
 
@@ -196,9 +196,9 @@ record StoredLink(
 
   /// Describes the link for the audit log.
   ///
-  /// @param below the path that was accessed within the link's folder, or an empty string
-  String subject(String id, String below) {
-    return id + " " + target.bucket + "/" + target.path + below;
+  /// @param relativePath the path that was accessed within the link's folder, or an empty string
+  String subject(String id, String relativePath) {
+    return id + " " + target.bucket + "/" + target.path + relativePath;
   }
 
   private StoredLink edit(Consumer<Builder> change) {

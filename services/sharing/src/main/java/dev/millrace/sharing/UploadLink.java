@@ -47,7 +47,7 @@ record UploadLink(
 
   /// The minimum interval between recording two rejected files in the link's record, where the
   /// link's owner sees them.
-  private static final Duration REFUSALS_APART = Duration.ofMinutes(10);
+  private static final Duration REFUSAL_RECORD_INTERVAL = Duration.ofMinutes(10);
 
   /// Matches path separators, control characters, bidirectional text controls, and names made only
   /// of dots and spaces.
@@ -78,13 +78,15 @@ record UploadLink(
   }
 
   /// Lowers the limits of a link to what the quotas still allow.
-  static Allowance withinQuota(Catalog catalog, StoredLink.Target target, Allowance own) {
+  static Allowance withinQuota(Catalog catalog, StoredLink.Target target, Allowance linkAllowance) {
     StorageUse room = QuotaCheck.remainingQuota(catalog, target.bucket());
     return new Allowance(
-        own.files() + Math.min(own.mostFiles() - own.files(), room.files()),
-        own.bytes() + Math.min(own.mostBytes() - own.bytes(), room.bytes()),
-        own.files(),
-        own.bytes());
+        linkAllowance.files()
+            + Math.min(linkAllowance.mostFiles() - linkAllowance.files(), room.files()),
+        linkAllowance.bytes()
+            + Math.min(linkAllowance.mostBytes() - linkAllowance.bytes(), room.bytes()),
+        linkAllowance.files(),
+        linkAllowance.bytes());
   }
 
   @Override
@@ -94,10 +96,13 @@ record UploadLink(
 
   @Override
   public void requireRoom(long sizeBytes) {
-    Allowance real = allowance();
-    long leftBytes = real.files() < real.mostFiles() ? real.mostBytes() - real.bytes() : 0;
-    if (sizeBytes > leftBytes || real.files() >= real.mostFiles()) {
-      noteRefusal();
+    Allowance effectiveAllowance = allowance();
+    long leftBytes =
+        effectiveAllowance.files() < effectiveAllowance.mostFiles()
+            ? effectiveAllowance.mostBytes() - effectiveAllowance.bytes()
+            : 0;
+    if (sizeBytes > leftBytes || effectiveAllowance.files() >= effectiveAllowance.mostFiles()) {
+      recordRefusal();
       requireRoom(granted, 1, sizeBytes);
       throw new MillraceException(
           ErrorCode.QUOTA_EXCEEDED,
@@ -106,9 +111,9 @@ record UploadLink(
     }
   }
 
-  private static void requireRoom(Allowance own, int files, long bytes) {
-    long leftBytes = own.mostBytes() - own.bytes();
-    if (own.files() + files > own.mostFiles()) {
+  private static void requireRoom(Allowance linkAllowance, int files, long bytes) {
+    long leftBytes = linkAllowance.mostBytes() - linkAllowance.bytes();
+    if (linkAllowance.files() + files > linkAllowance.mostFiles()) {
       throw LinkErrors.full();
     }
     if (bytes > leftBytes) {
@@ -119,7 +124,7 @@ record UploadLink(
     }
   }
 
-  private void noteRefusal() {
+  private void recordRefusal() {
     var records = new Records(links.parts().catalog());
     long now = links.parts().clock().currentMillis();
     var _ =
@@ -129,7 +134,7 @@ record UploadLink(
                 () -> {
                   Row<StoredLink> row = links.find(id).orElseThrow(LinkErrors::unknown);
                   if (Math.abs(now - row.value().refusedMillis().orElse(0L))
-                          >= REFUSALS_APART.toMillis()
+                          >= REFUSAL_RECORD_INTERVAL.toMillis()
                       && records.inForce(FeatureFormat.RELEASE_05)) {
                     records.change(StoredLink.KIND.replace(row, row.value().refusedAt(now)));
                   }
@@ -145,7 +150,7 @@ record UploadLink(
   @Override
   public void add(
       String folder, String name, String sender, String batch, long sizeBytes, InputStream body) {
-    check(folder, name, sender);
+    requireValidNames(folder, name, sender);
     requireRoom(sizeBytes);
     ObjectKey key =
         LinkErrors.hidingNames(() -> unusedKey(ownFolder(folder, sender + "\0" + batch) + name));
@@ -167,11 +172,11 @@ record UploadLink(
     } catch (MillraceException e) {
       // Refund the charge unless the file may have been stored: a commit that got no response may
       // still have been executed.
-      if (!end.passed || !e.code().isOutage()) {
+      if (!end.linkRechecked || !e.code().isOutage()) {
         var _ = LinkErrors.hidingNames(() -> charge(-1, -sizeBytes));
       }
       if (e.code() == ErrorCode.QUOTA_EXCEEDED) {
-        noteRefusal();
+        recordRefusal();
       }
       throw e;
     }
@@ -185,11 +190,11 @@ record UploadLink(
     if (!sender.isEmpty()) {
       // Ignore failures: the file is stored, and its metadata also has the sender's name.
       Failures.tolerating(
-          EnumSet.allOf(ErrorCode.class), () -> remember(it -> it.withSender(sender)));
+          EnumSet.allOf(ErrorCode.class), () -> updateArrivals(it -> it.withSender(sender)));
     }
   }
 
-  private void check(String folder, String name, String sender) {
+  private void requireValidNames(String folder, String name, String sender) {
     if (name.contains("/")
         || !(folder.isEmpty() || folder.endsWith("/"))
         || (target.path() + folder + name).getBytes(UTF_8).length > Limits.KEY_BYTES
@@ -219,7 +224,7 @@ record UploadLink(
     }
     String top = folder.substring(0, folder.indexOf('/') + 1);
     UploadVisitors claimed =
-        remember(known -> known.withFolder(upload, firstOwnOrUnused(top, upload, known)));
+        updateArrivals(known -> known.withFolder(upload, firstOwnOrUnused(top, upload, known)));
     return firstOwnOrUnused(top, upload, claimed) + folder.substring(top.length());
   }
 
@@ -236,7 +241,7 @@ record UploadLink(
     }
   }
 
-  private UploadVisitors remember(UnaryOperator<UploadVisitors> change) {
+  private UploadVisitors updateArrivals(UnaryOperator<UploadVisitors> change) {
     return links.update(
         id,
         () -> {
@@ -283,7 +288,7 @@ record UploadLink(
   @SuppressWarnings("InputStreamSlowMultibyteRead") // it has no bytes
   private static final class EndOfBody extends InputStream {
     private final UploadLink upload;
-    private volatile boolean passed;
+    private volatile boolean linkRechecked;
 
     EndOfBody(UploadLink upload) {
       this.upload = upload;
@@ -292,11 +297,11 @@ record UploadLink(
     @Override
     public int read() {
       StoredLink link = upload.links.find(upload.id).orElseThrow(LinkErrors::unknown).value();
-      if (!link.target().equals(upload.target) || !upload.links.permitted(link)) {
+      if (!link.target().equals(upload.target) || !upload.links.isStillPermitted(link)) {
         throw new MillraceException(
             ErrorCode.LINK_ENDED, "link: it was changed during the upload: send the file again");
       }
-      passed = true;
+      linkRechecked = true;
       return -1;
     }
   }

@@ -22,7 +22,7 @@ record UploadVisitors(List<String> senders, List<String> folders) {
   private static final int DIGEST_CHARS = 32;
 
   UploadVisitors withSender(String sender) {
-    return new UploadVisitors(latest(sender, senders, MAX_SENDERS), folders);
+    return new UploadVisitors(prepend(sender, senders, MAX_SENDERS), folders);
   }
 
   /// Removes the given senders, whose names are URL-encoded as in their files' metadata.
@@ -33,7 +33,8 @@ record UploadVisitors(List<String> senders, List<String> folders) {
   }
 
   UploadVisitors withFolder(String upload, String name) {
-    return new UploadVisitors(senders, latest(digest(name) + digest(upload), folders, MAX_FOLDERS));
+    return new UploadVisitors(
+        senders, prepend(digest(name) + digest(upload), folders, MAX_FOLDERS));
   }
 
   boolean hasFolder(String upload, String name) {
@@ -51,7 +52,7 @@ record UploadVisitors(List<String> senders, List<String> folders) {
     return Sha256.of(text.getBytes(UTF_8)).toString().substring(0, DIGEST_CHARS);
   }
 
-  private static List<String> latest(String value, List<String> earlier, int most) {
-    return Stream.concat(Stream.of(value), earlier.stream()).distinct().limit(most).toList();
+  private static List<String> prepend(String value, List<String> earlier, int maxSize) {
+    return Stream.concat(Stream.of(value), earlier.stream()).distinct().limit(maxSize).toList();
   }
 }

@@ -19,10 +19,10 @@ final class CachedDocument<T> {
     this.clock = clock;
   }
 
-  /// Returns the document, and fetches it again unless the cached copy is younger than `age`.
-  T get(Duration age) {
+  /// Returns the document, and fetches it again unless the cached copy is younger than `maxAge`.
+  T get(Duration maxAge) {
     Copy<T> known = copy;
-    if (known == null || clock.nanoTime() - known.sinceNanos() >= age.toNanos()) {
+    if (known == null || clock.nanoTime() - known.sinceNanos() >= maxAge.toNanos()) {
       known = new Copy<>(fetch.get(), clock.nanoTime());
       copy = known;
     }

@@ -23,7 +23,7 @@ public record ExternalPerson(
   public static final String LDAP = "ldap";
 
   /// The maximum length of a derived account name, which leaves room for a numeric suffix.
-  private static final int NAME_CHARS = 56;
+  private static final int MAX_NAME_CHARS = 56;
 
   public ExternalPerson {
     groups = Set.copyOf(groups);
@@ -42,7 +42,7 @@ public record ExternalPerson(
             .replaceAll("\\p{M}", "")
             .replaceAll("[^a-z0-9]{2,}|[^a-z0-9.]", "-");
     String cut =
-        plain.substring(0, Math.min(plain.length(), NAME_CHARS)).replaceAll("^[.-]|[.-]$", "");
+        plain.substring(0, Math.min(plain.length(), MAX_NAME_CHARS)).replaceAll("^[.-]|[.-]$", "");
     if (cut.isEmpty()) {
       return "user";
     }

@@ -42,7 +42,7 @@ public record GroupRules(List<String> users, List<String> administrators, List<M
   }
 
   /// Returns all external groups that these rules mention.
-  List<String> named() {
+  List<String> mentionedGroups() {
     return Stream.of(users, administrators, mappings.stream().map(Mapping::external).toList())
         .flatMap(List::stream)
         .distinct()

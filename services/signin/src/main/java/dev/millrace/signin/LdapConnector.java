@@ -78,7 +78,7 @@ public final class LdapConnector {
             throw e;
           }
         }
-        tryLast(server);
+        moveToEnd(server);
         failure =
             connection != null || e.getResultCode().isClientSideResultCode()
                 ? ProviderFailures.ofConnection(
@@ -96,7 +96,7 @@ public final class LdapConnector {
   /// last.
   void failed(LDAPConnection connection, LDAPException failure) {
     if (NO_RESPONSE.contains(failure.getResultCode())) {
-      tryLast(String.valueOf(connection.getConnectionName()));
+      moveToEnd(String.valueOf(connection.getConnectionName()));
     }
   }
 
@@ -104,7 +104,7 @@ public final class LdapConnector {
     return List.copyOf(servers);
   }
 
-  private synchronized void tryLast(String server) {
+  private synchronized void moveToEnd(String server) {
     if (servers.remove(server)) {
       servers.add(server);
     }

@@ -52,7 +52,7 @@ public final class LdapDirectory implements AutoCloseable {
   private final LDAPConnection connection;
   private final boolean activeDirectory;
   private final String base;
-  private final String context;
+  private final String namingContext;
   private final LdapGroups groups;
 
   /// Connects to the directory.
@@ -74,14 +74,15 @@ public final class LdapDirectory implements AutoCloseable {
           settings.has(SignInKey.LDAP_BASE_DN) || contexts.isEmpty()
               ? settings.text(SignInKey.LDAP_BASE_DN)
               : contexts.getFirst();
-      this.context = contextOf(base, contexts);
-      if (isCopy(base, context)) {
+      this.namingContext = contextOf(base, contexts);
+      if (isInCompatTree(base, namingContext)) {
         throw ProviderFailures.of(
             "ldap.base-dn",
             "it is in the compat tree, which shows no locks",
-            "write cn=users,cn=accounts," + context);
+            "write cn=users,cn=accounts," + namingContext);
       }
-      this.groups = new LdapGroups(connection, activeDirectory, context, settings.ldapGroups());
+      this.groups =
+          new LdapGroups(connection, activeDirectory, namingContext, settings.ldapGroups());
     } catch (LDAPException e) {
       connector.failed(connection, e);
       connection.close();
@@ -112,9 +113,9 @@ public final class LdapDirectory implements AutoCloseable {
   /// Returns the naming context that contains `base`. Groups are searched from there, because they
   /// are usually beside the people's subtree rather than in it.
   private static String contextOf(String base, List<String> contexts) throws LDAPException {
-    for (String context : contexts) {
-      if (DN.isAncestorOf(context, base, true)) {
-        return context;
+    for (String namingContext : contexts) {
+      if (DN.isAncestorOf(namingContext, base, true)) {
+        return namingContext;
       }
     }
     return base;
@@ -182,10 +183,10 @@ public final class LdapDirectory implements AutoCloseable {
   /// Fails unless the search account can see a person other than itself. To an account without
   /// permissions, a directory looks empty.
   public void requirePeople() {
-    requirePeopleWith(visibleId());
+    requirePeopleWith(visibleIdAttribute());
   }
 
-  private String visibleId() {
+  private String visibleIdAttribute() {
     return activeDirectory || showsPeopleWith(idAttribute()) || !showsPeopleWith(IPA_ID)
         ? idAttribute()
         : IPA_ID;
@@ -209,7 +210,10 @@ public final class LdapDirectory implements AutoCloseable {
   /// Fails unless the search account can read all the attributes that a sign-in needs, using one
   /// person as a sample.
   public void requireReadable() {
-    var _ = people(Filter.createPresenceFilter(visibleId())).stream().findFirst().map(this::read);
+    var _ =
+        people(Filter.createPresenceFilter(visibleIdAttribute())).stream()
+            .findFirst()
+            .map(this::read);
   }
 
   /// Whether the directory accepts this password for a person.
@@ -236,14 +240,14 @@ public final class LdapDirectory implements AutoCloseable {
     }
   }
 
-  private List<SearchResultEntry> people(Filter wanted) {
-    return withoutCopies(matches(wanted), context);
+  private List<SearchResultEntry> people(Filter criterion) {
+    return withoutCopies(matches(criterion), namingContext);
   }
 
   /// Searches for matching people, up to the size limit.
-  private List<SearchResultEntry> matches(Filter wanted) {
+  private List<SearchResultEntry> matches(Filter criterion) {
     List<Filter> all =
-        new ArrayList<>(List.of(wanted, Filter.createPresenceFilter(nameAttribute())));
+        new ArrayList<>(List.of(criterion, Filter.createPresenceFilter(nameAttribute())));
     if (activeDirectory) {
       all.add(Filter.createEqualityFilter("objectCategory", "person"));
     }
@@ -283,7 +287,7 @@ public final class LdapDirectory implements AutoCloseable {
                 values(entry, IPA_ID).map(id -> IPA_SUBJECT + id))
             .toList();
     if (subjects.isEmpty()) {
-      throw hidden(entry, idAttribute());
+      throw hiddenAttributeError(entry, idAttribute());
     }
     try {
       return new Found(
@@ -319,13 +323,14 @@ public final class LdapDirectory implements AutoCloseable {
 
   /// Removes FreeIPA's duplicates of people and groups under `cn=compat`, which show neither
   /// account locks nor expiry dates.
-  static List<SearchResultEntry> withoutCopies(List<SearchResultEntry> entries, String context) {
-    return entries.stream().filter(entry -> !isCopy(entry.getDN(), context)).toList();
+  static List<SearchResultEntry> withoutCopies(
+      List<SearchResultEntry> entries, String namingContext) {
+    return entries.stream().filter(entry -> !isInCompatTree(entry.getDN(), namingContext)).toList();
   }
 
-  private static boolean isCopy(String dn, String context) {
+  private static boolean isInCompatTree(String dn, String namingContext) {
     try {
-      return DN.isDescendantOf(dn, "cn=compat," + context, true);
+      return DN.isDescendantOf(dn, "cn=compat," + namingContext, true);
     } catch (LDAPException _) {
       return false; // The directory has no naming context.
     }
@@ -339,7 +344,7 @@ public final class LdapDirectory implements AutoCloseable {
     return Stream.of(attributes).flatMap(name -> values(entry, name)).findFirst().orElse("");
   }
 
-  static MillraceException hidden(Entry entry, String attribute) {
+  static MillraceException hiddenAttributeError(Entry entry, String attribute) {
     return ProviderFailures.of(
         "directory",
         "it does not show " + attribute + " of " + entry.getDN(),

@@ -24,7 +24,7 @@ import java.util.stream.Stream;
 /// who may create a group somewhere in the directory could create a second "Admins". Not
 /// thread-safe.
 final class LdapGroups {
-  private static final int MAX_LEVELS = 16;
+  private static final int MAX_NESTING_DEPTH = 16;
   private static final List<String> GROUP_CLASSES =
       List.of("group", "groupOfNames", "groupOfUniqueNames", "groupOfMembers", "posixGroup");
 
@@ -44,7 +44,7 @@ final class LdapGroups {
     this.connection = connection;
     this.activeDirectory = activeDirectory;
     this.base = base;
-    for (String name : rules.named()) {
+    for (String name : rules.mentionedGroups()) {
       List<SearchResultEntry> found =
           DN.isValidDN(name)
               ? Optional.ofNullable(connection.getEntry(name, "objectSid")).stream().toList()
@@ -77,7 +77,7 @@ final class LdapGroups {
     if (ids.isEmpty()) {
       return Set.of();
     }
-    Set<String> all = activeDirectory ? tokenGroups(person) : ancestors(person);
+    Set<String> all = activeDirectory ? tokenGroups(person) : transitiveGroups(person);
     return ids.keySet().stream()
         .filter(name -> all.contains(ids.get(name)))
         .collect(Collectors.toSet());
@@ -88,33 +88,33 @@ final class LdapGroups {
   private Set<String> tokenGroups(Entry person) throws LDAPException {
     Entry entry = connection.getEntry(person.getDN(), "tokenGroups");
     if (entry == null || !entry.hasAttribute("tokenGroups")) {
-      throw LdapDirectory.hidden(person, "tokenGroups");
+      throw LdapDirectory.hiddenAttributeError(person, "tokenGroups");
     }
     return Stream.of(entry.getAttributeValueByteArrays("tokenGroups"))
         .map(Text::hex)
         .collect(Collectors.toSet());
   }
 
-  private Set<String> ancestors(Entry person) throws LDAPException {
-    List<Filter> next = new ArrayList<>(withMember(person));
+  private Set<String> transitiveGroups(Entry person) throws LDAPException {
+    List<Filter> next = new ArrayList<>(membershipFilters(person));
     LdapDirectory.values(person, "uid")
         .forEach(uid -> next.add(Filter.createEqualityFilter("memberUid", uid)));
     LdapDirectory.values(person, "gidNumber")
         .forEach(gid -> next.add(Filter.createEqualityFilter("gidNumber", gid)));
     Set<String> all = new HashSet<>();
-    for (int level = 0; level < MAX_LEVELS && !next.isEmpty(); level++) {
+    for (int level = 0; level < MAX_NESTING_DEPTH && !next.isEmpty(); level++) {
       List<SearchResultEntry> found = search(Filter.createORFilter(next));
       next.clear();
       for (Entry group : found) {
         if (all.add(idOf(group))) {
-          next.addAll(withMember(group));
+          next.addAll(membershipFilters(group));
         }
       }
     }
     return all;
   }
 
-  private static List<Filter> withMember(Entry member) {
+  private static List<Filter> membershipFilters(Entry member) {
     return Stream.of("member", "uniqueMember")
         .map(name -> Filter.createEqualityFilter(name, member.getDN()))
         .toList();
@@ -137,7 +137,7 @@ final class LdapGroups {
     }
     byte[] sid = group.getAttributeValueBytes("objectSid");
     if (sid == null) {
-      throw LdapDirectory.hidden(group, "objectSid");
+      throw LdapDirectory.hiddenAttributeError(group, "objectSid");
     }
     return Text.hex(sid);
   }

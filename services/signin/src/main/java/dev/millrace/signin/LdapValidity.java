@@ -41,7 +41,7 @@ record LdapValidity(Entry entry, boolean activeDirectory) {
       return false;
     }
     if (activeDirectory && !entry.hasAttribute("userAccountControl")) {
-      throw LdapDirectory.hidden(entry, "userAccountControl");
+      throw LdapDirectory.hiddenAttributeError(entry, "userAccountControl");
     }
     // Every Active Directory account has this attribute, but a global catalog server doesn't
     // replicate it.
@@ -56,7 +56,8 @@ record LdapValidity(Entry entry, boolean activeDirectory) {
     if (entry.hasObjectClass("ipaObject")
         && entry.hasObjectClass("krbPrincipalAux")
         && !entry.hasAttribute("krbPrincipalName")) {
-      throw LdapDirectory.hidden(entry, "krbPrincipalName and krbPrincipalExpiration");
+      throw LdapDirectory.hiddenAttributeError(
+          entry, "krbPrincipalName and krbPrincipalExpiration");
     }
     return true;
   }

@@ -83,10 +83,10 @@ final class OpenIdCalls {
     boolean isSameError(Response other) {
       return status == other.status
           && error().equals(other.error())
-          && words().equals(other.words());
+          && descriptionWordsWithoutDigits().equals(other.descriptionWordsWithoutDigits());
     }
 
-    private List<String> words() {
+    private List<String> descriptionWordsWithoutDigits() {
       return Stream.of(fields.text("error_description").split("\\s+", -1))
           .filter(word -> word.chars().noneMatch(Character::isDigit))
           .toList();
@@ -134,7 +134,7 @@ final class OpenIdCalls {
             ProxyChoice.forRequests(
                 request.url(), name -> Optional.ofNullable(System.getenv(name))),
             trust);
-    String what = "provider " + request.url() + client.through();
+    String what = "provider " + request.url() + client.proxyDescription();
     try {
       ExternalHttpClient.Reply reply = client.send(request, IDLE_TIMEOUT);
       try (InputStream body = reply.body()) {

@@ -68,7 +68,7 @@ public record OpenIdPerson(
 
   private static boolean lacksGroups(Fields claims, SignInSettings settings) {
     return claims.texts(settings.text(SignInKey.OIDC_GROUPS_CLAIM)).isEmpty()
-        && !settings.openIdGroups().named().isEmpty();
+        && !settings.openIdGroups().mentionedGroups().isEmpty();
   }
 
   private static String subject(Fields claims, String claim) {

@@ -30,14 +30,14 @@ import java.util.function.Consumer;
 /// Methods fail with UNAUTHENTICATED if the user is rejected, and otherwise as described in
 /// [ProviderFailures]. Thread-safe.
 public final class OpenIdProvider {
-  private static final Duration METADATA_KEPT = Duration.ofMinutes(5);
+  private static final Duration METADATA_MAX_AGE = Duration.ofMinutes(5);
   private static final String TOKEN_ENDPOINT = "token_endpoint";
   private static final String INVALID_GRANT = "invalid_grant";
   private static final String OFFLINE = "offline_access";
-  private static final int REFRESH_TOKEN_CHARS = 16_000;
+  private static final int MAX_REFRESH_TOKEN_CHARS = 16_000;
   private static final String DEVICE_ENDPOINT = "device_authorization_endpoint";
 
-  private static final String MADE_UP = "test";
+  private static final String DUMMY_VALUE = "test";
 
   /// The OAuth errors that concern the client or the provider, rather than a code or token.
   private static final Set<String> NOT_ABOUT_GRANT =
@@ -111,7 +111,7 @@ public final class OpenIdProvider {
   }
 
   private String endpoint(String name) {
-    String url = metadata.get(METADATA_KEPT).text(name);
+    String url = metadata.get(METADATA_MAX_AGE).text(name);
     if (!OpenIdCalls.isSecure(url)) {
       throw ProviderFailures.of(
           "provider " + issuer(), "it doesn't advertise an HTTPS " + name, "check the provider");
@@ -128,7 +128,7 @@ public final class OpenIdProvider {
       throw ProviderFailures.of(
           "provider " + issuer(), "it has no keys", "let it sign tokens with RSA or ECDSA");
     }
-    proveClient(redirectUri);
+    verifyClientCredentials(redirectUri);
   }
 
   /// Tests the client's credentials by redeeming a made-up authorization code. Providers check the
@@ -137,15 +137,15 @@ public final class OpenIdProvider {
   /// An error such as `invalid_request` could refer to either the client or the code. In that case,
   /// control requests are sent with a made-up refresh token and with a wrong secret. If either gets
   /// a different error, the first error is taken to be about the code. See `docs/design/access.md`.
-  private void proveClient(String redirectUri) {
-    Map<String, String> form = codeForm(MADE_UP, redirectUri, MADE_UP);
+  private void verifyClientCredentials(String redirectUri) {
+    Map<String, String> form = codeForm(DUMMY_VALUE, redirectUri, DUMMY_VALUE);
     Response response = post(TOKEN_ENDPOINT, form);
     boolean proved =
         response.error().equals(INVALID_GRANT)
-            || (mayRefuseGrant(response)
-                && (differs(response, post(TOKEN_ENDPOINT, refreshForm(MADE_UP)))
+            || (mayBeGrantError(response)
+                && (differs(response, post(TOKEN_ENDPOINT, refreshForm(DUMMY_VALUE)))
                     || (settings.has(SignInKey.OIDC_CLIENT_SECRET)
-                        && differs(response, post(TOKEN_ENDPOINT, form, MADE_UP)))));
+                        && differs(response, post(TOKEN_ENDPOINT, form, DUMMY_VALUE)))));
     if (!proved) {
       throw clientRefused(
           response.fields(),
@@ -153,7 +153,7 @@ public final class OpenIdProvider {
     }
   }
 
-  private static boolean mayRefuseGrant(Response response) {
+  private static boolean mayBeGrantError(Response response) {
     return response.status() == 400 && !NOT_ABOUT_GRANT.contains(response.error());
   }
 
@@ -185,7 +185,7 @@ public final class OpenIdProvider {
   }
 
   private boolean listsOfflineAccess() {
-    return metadata.get(METADATA_KEPT).texts("scopes_supported").contains(OFFLINE);
+    return metadata.get(METADATA_MAX_AGE).texts("scopes_supported").contains(OFFLINE);
   }
 
   /// Detects Google, which rejects the `offline_access` scope and uses its own parameters instead.
@@ -209,7 +209,7 @@ public final class OpenIdProvider {
           "sign-in: the provider refuses a scope (%s): ask an administrator to check oidc.scopes"
               .formatted(reason(response)));
     }
-    Fields claims = idToken(granted(response));
+    Fields claims = idToken(requireSuccess(response));
     if (!claims.text("nonce").equals(digest("nonce " + seed))) {
       throw WebTokens.refusal("it belongs to another sign-in");
     }
@@ -227,19 +227,19 @@ public final class OpenIdProvider {
   /// Uses a refresh token to ask whether the provider still accepts its user.
   ///
   /// @param redirectUri as for [#check]
-  /// @param rotated receives the replacement token, before anything else can fail
-  public RefreshResult refresh(String token, String redirectUri, Consumer<String> rotated) {
+  /// @param onNewToken receives the replacement token, before anything else can fail
+  public RefreshResult refresh(String token, String redirectUri, Consumer<String> onNewToken) {
     Response reply = post(TOKEN_ENDPOINT, refreshForm(token));
     if (List.of(INVALID_GRANT, "interaction_required").contains(reply.error())
-        || (mayRefuseGrant(reply) && isAboutToken(reply, token))) {
-      proveClient(redirectUri);
+        || (mayBeGrantError(reply) && isAboutToken(reply, token))) {
+      verifyClientCredentials(redirectUri);
       return new RefreshResult(true, Optional.empty());
     }
     Fields response = reply.fields();
     if (response.text("access_token").isEmpty()) {
       throw clientRefused(response, "that the client may use refresh tokens");
     }
-    refreshTokenOf(response).filter(next -> !next.equals(token)).ifPresent(rotated);
+    refreshTokenOf(response).filter(next -> !next.equals(token)).ifPresent(onNewToken);
     return new RefreshResult(
         false,
         Optional.of(response)
@@ -251,22 +251,22 @@ public final class OpenIdProvider {
   /// A made-up code can't show that at a provider that checks the code before the client.
   private boolean isAboutToken(Response reply, String token) {
     return settings.has(SignInKey.OIDC_CLIENT_SECRET)
-        ? differs(reply, post(TOKEN_ENDPOINT, refreshForm(token), MADE_UP))
-        : reply.error().equals(post(TOKEN_ENDPOINT, refreshForm(MADE_UP)).error());
+        ? differs(reply, post(TOKEN_ENDPOINT, refreshForm(token), DUMMY_VALUE))
+        : reply.error().equals(post(TOKEN_ENDPOINT, refreshForm(DUMMY_VALUE)).error());
   }
 
   private static Optional<String> refreshTokenOf(Fields response) {
     return Optional.of(response.text("refresh_token"))
-        .filter(it -> !it.isEmpty() && it.length() <= REFRESH_TOKEN_CHARS);
+        .filter(it -> !it.isEmpty() && it.length() <= MAX_REFRESH_TOKEN_CHARS);
   }
 
   public DeviceCode beginDevice(String seed) {
-    if (metadata.get(METADATA_KEPT).text(DEVICE_ENDPOINT).isEmpty()) {
+    if (metadata.get(METADATA_MAX_AGE).text(DEVICE_ENDPOINT).isEmpty()) {
       throw new MillraceException(
           ErrorCode.UNAUTHENTICATED,
           "sign-in: the provider doesn't support the device flow: create a token in the console, under My account");
     }
-    Fields response = granted(post(DEVICE_ENDPOINT, request(seed)).fields());
+    Fields response = requireSuccess(post(DEVICE_ENDPOINT, request(seed)).fields());
     String url =
         response.first("verification_uri_complete", "verification_uri", "verification_url");
     return new DeviceCode(
@@ -293,7 +293,9 @@ public final class OpenIdProvider {
       case "authorization_pending" -> new Poll(Optional.empty(), false);
       case "slow_down" -> new Poll(Optional.empty(), true);
       default ->
-          new Poll(Optional.of(person(withUserInfo(idToken(granted(response)), response))), false);
+          new Poll(
+              Optional.of(person(withUserInfo(idToken(requireSuccess(response)), response))),
+              false);
     };
   }
 
@@ -342,7 +344,7 @@ public final class OpenIdProvider {
     Map<String, String> headers = new HashMap<>();
     if (settings.has(SignInKey.OIDC_CLIENT_SECRET)) {
       List<String> methods =
-          metadata.get(METADATA_KEPT).texts("token_endpoint_auth_methods_supported");
+          metadata.get(METADATA_MAX_AGE).texts("token_endpoint_auth_methods_supported");
       if (methods.isEmpty() || methods.contains("client_secret_basic")) {
         String pair = URLEncoder.encode(clientId, UTF_8) + ":" + URLEncoder.encode(secret, UTF_8);
         // Okta treats a client id in the form as a second credential. RFC 8628 includes it in the
@@ -368,7 +370,7 @@ public final class OpenIdProvider {
         "check oidc.client-id, oidc.client-secret, and " + alsoCheck);
   }
 
-  private Fields granted(Fields response) {
+  private Fields requireSuccess(Fields response) {
     if (List.of("invalid_client", "unauthorized_client").contains(response.text("error"))) {
       throw clientRefused(response, "the flows that the client may use");
     }
@@ -389,14 +391,14 @@ public final class OpenIdProvider {
   }
 
   private Fields verify(String token, List<String> audiences) {
-    return tokens.verify(token, metadata.get(METADATA_KEPT).text("issuer"), audiences);
+    return tokens.verify(token, metadata.get(METADATA_MAX_AGE).text("issuer"), audiences);
   }
 
   /// Adds the claims from the provider's userinfo endpoint if any are missing, because some
   /// providers keep names and groups out of the ID token.
   private Fields withUserInfo(Fields claims, Fields response) {
     if (!OpenIdPerson.isIncomplete(claims, settings)
-        || metadata.get(METADATA_KEPT).text("userinfo_endpoint").isEmpty()) {
+        || metadata.get(METADATA_MAX_AGE).text("userinfo_endpoint").isEmpty()) {
       return claims;
     }
     Fields info =

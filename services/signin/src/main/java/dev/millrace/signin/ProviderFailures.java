@@ -26,14 +26,14 @@ final class ProviderFailures {
   static MillraceException ofConnection(
       String what, Exception failure, SignInKey address, SignInKey authority) {
     Throwable cause = failure;
-    boolean certificate = false;
+    boolean isCertificateError = false;
     while (cause.getCause() != null) {
       cause = cause.getCause();
-      certificate |= cause instanceof CertificateException;
+      isCertificateError |= cause instanceof CertificateException;
     }
     String reason = cause instanceof UnknownHostException ? "no such host" : cause.getMessage();
     // house: the LDAP library reports a wrong host name only in words.
-    return certificate || String.valueOf(reason).startsWith("Hostname verification")
+    return isCertificateError || String.valueOf(reason).startsWith("Hostname verification")
         ? of(
             what,
             "its certificate is not accepted (" + reason + ")",

@@ -238,7 +238,7 @@ public enum SignInKey {
     return label;
   }
 
-  public String sentence() {
+  public String helpText() {
     return sentence;
   }
 }

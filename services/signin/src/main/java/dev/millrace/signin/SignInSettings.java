@@ -19,7 +19,7 @@ import javax.net.ssl.SSLContext;
 /// `toString`.
 public final class SignInSettings {
   public static final SignInSettings DEFAULTS = new SignInSettings(Map.of());
-  private static final int VALUE_CHARS = 32_000;
+  private static final int MAX_VALUE_CHARS = 32_000;
 
   private final Map<SignInKey, String> values;
 
@@ -97,8 +97,9 @@ public final class SignInSettings {
   }
 
   public boolean demandsSecondFactor(boolean administrator) {
-    String from = text(SignInKey.SECOND_FACTOR);
-    return from.equals("everyone") || (administrator && from.equals("administrators"));
+    String requiredFor = text(SignInKey.SECOND_FACTOR);
+    return requiredFor.equals("everyone")
+        || (administrator && requiredFor.equals("administrators"));
   }
 
   private static String trimmed(String text) {
@@ -110,26 +111,27 @@ public final class SignInSettings {
   }
 
   private static Optional<String> problem(SignInKey key, String value) {
-    if (value.length() > VALUE_CHARS) {
-      return Optional.of("longer than " + VALUE_CHARS + " characters: shorten it");
+    if (value.length() > MAX_VALUE_CHARS) {
+      return Optional.of("longer than " + MAX_VALUE_CHARS + " characters: shorten it");
     }
     if (!key.multiline() && value.contains("\n")) {
       return Optional.of("it has several lines: write one");
     }
     return switch (key.type()) {
-      case NUMBER -> unless(value.matches("\\d{1,5}"), "not valid: use a number from 0 to 99999");
+      case NUMBER ->
+          problemUnless(value.matches("\\d{1,5}"), "not valid: use a number from 0 to 99999");
       case POSITIVE ->
-          unless(value.matches("[1-9]\\d{0,4}"), "not valid: use a number from 1 to 99999");
+          problemUnless(value.matches("[1-9]\\d{0,4}"), "not valid: use a number from 1 to 99999");
       case CHOICE ->
-          unless(
+          problemUnless(
               key.choices().contains(value),
               "not valid: use one of " + String.join(", ", key.choices()));
       case PEM ->
-          unless(
+          problemUnless(
               trustOf(value).isPresent(),
               "not a certificate: give the text that begins with -----BEGIN CERTIFICATE-----");
       case MAPPING ->
-          unless(
+          problemUnless(
               value.lines().allMatch(line -> GroupRules.Mapping.parse(line).isPresent()),
               "not valid: use lines such as 'Ward 3 Nurses -> nurses', with 3 to 63 of a-z, 0-9, '-' and '.' after the arrow");
       case TEXT, SECRET, LIST -> problemOfText(key, value);
@@ -139,22 +141,22 @@ public final class SignInSettings {
   private static Optional<String> problemOfText(SignInKey key, String value) {
     return switch (key) {
       case LDAP_URL ->
-          unless(
+          problemUnless(
               value.lines().allMatch(LdapConnector::isServer),
               "not the address of a server: use a value such as ldaps://dc1.example.org");
       case LDAP_USER_FILTER ->
-          unless(
+          problemUnless(
               LdapDirectory.filter(value).isPresent(),
               "not a filter: use a value such as (employeeType=staff)");
       case OIDC_ISSUER ->
-          unless(
+          problemUnless(
               OpenIdCalls.isSecure(value),
               "not an address with HTTPS: use a value such as https://login.example.org/realms/staff");
       default -> Optional.empty();
     };
   }
 
-  private static Optional<String> unless(boolean valid, String problem) {
+  private static Optional<String> problemUnless(boolean valid, String problem) {
     return valid ? Optional.empty() : Optional.of(problem);
   }
 

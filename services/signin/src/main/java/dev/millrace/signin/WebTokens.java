@@ -31,14 +31,14 @@ import java.util.function.Supplier;
 /// Verifies one issuer's JSON Web Tokens: their signature, issuer, audience and validity period.
 /// Only public-key signatures are accepted. Thread-safe.
 final class WebTokens {
-  private static final int TOKEN_CHARS = 100_000;
+  private static final int MAX_TOKEN_CHARS = 100_000;
 
   /// How long the provider's keys are cached. A key that the provider has withdrawn is accepted for
   /// at most this long.
-  private static final Duration KEYS_KEPT = Duration.ofMinutes(5);
+  private static final Duration KEY_CACHE_LIFETIME = Duration.ofMinutes(5);
 
   /// A token with an unknown key causes the keys to be refetched, but at most this often.
-  private static final Duration KEYS_KEPT_AT_LEAST = Duration.ofSeconds(5);
+  private static final Duration MIN_KEY_REFETCH_INTERVAL = Duration.ofSeconds(5);
 
   private final Clock clock;
   private final CachedDocument<JWKSet> keys;
@@ -66,7 +66,7 @@ final class WebTokens {
   ///
   /// @throws MillraceException UNAUTHENTICATED
   Fields verify(String token, String issuer, Collection<String> audiences) {
-    if (token.length() > TOKEN_CHARS) {
+    if (token.length() > MAX_TOKEN_CHARS) {
       throw refusal("it is too long");
     }
     var processor = new DefaultJWTProcessor<SecurityContext>();
@@ -101,8 +101,8 @@ final class WebTokens {
   }
 
   private List<JWK> select(JWKSelector selector) {
-    List<JWK> known = selector.select(keys.get(KEYS_KEPT));
-    return known.isEmpty() ? selector.select(keys.get(KEYS_KEPT_AT_LEAST)) : known;
+    List<JWK> known = selector.select(keys.get(KEY_CACHE_LIFETIME));
+    return known.isEmpty() ? selector.select(keys.get(MIN_KEY_REFETCH_INTERVAL)) : known;
   }
 
   static MillraceException refusal(String why) {

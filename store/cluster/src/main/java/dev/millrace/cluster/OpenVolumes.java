@@ -37,13 +37,13 @@ import org.slf4j.LoggerFactory;
 public final class OpenVolumes implements VolumeLeases {
   /// The maximum number of open volumes for one policy, however many disks there are. Each costs
   /// its members one or two open files.
-  private static final int MAX_SPREAD = 16;
+  private static final int MAX_OPEN_VOLUMES = 16;
 
   private static final long LEASE_NANOS = TimeUnit.MINUTES.toNanos(10);
 
   /// How long the disk count is cached. Writers ask for it for every chunk, and disks rarely
   /// change.
-  private static final long COUNT_NANOS = TimeUnit.SECONDS.toNanos(5);
+  private static final long DISK_COUNT_CACHE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   private static final Logger LOG = LoggerFactory.getLogger(OpenVolumes.class);
 
@@ -82,8 +82,8 @@ public final class OpenVolumes implements VolumeLeases {
       return open(defaultPolicy(), avoid);
     }
     long now = Clock.system().nanoTime();
-    int wanted = Math.clamp(disks(now) / policy.members(), 1, MAX_SPREAD);
-    Volume volume = pool(policy).next(wanted, avoid);
+    int targetPoolSize = Math.clamp(disks(now) / policy.members(), 1, MAX_OPEN_VOLUMES);
+    Volume volume = pool(policy).next(targetPoolSize, avoid);
     return new VolumeLease(volume, now + LEASE_NANOS, Optional.empty(), OptionalLong.empty());
   }
 
@@ -94,7 +94,7 @@ public final class OpenVolumes implements VolumeLeases {
   /// Returns the number of writable disks that have free space.
   private int disks(long now) {
     Count known = count;
-    if (known == null || now - known.countedNanos() > COUNT_NANOS) {
+    if (known == null || now - known.countedNanos() > DISK_COUNT_CACHE_NANOS) {
       known = new Count(nodes.values().stream().mapToInt(node -> disks(node).size()).sum(), now);
       count = known;
     }
@@ -130,25 +130,25 @@ public final class OpenVolumes implements VolumeLeases {
 
     @Override
     public List<Volume> more(Set<NodeId> avoid) {
-      List<Volume> known = lookedUp ? List.of() : known();
+      List<Volume> known = lookedUp ? List.of() : reopenListedVolumes();
       lookedUp = true;
-      return known.isEmpty() ? List.of(make(avoid)) : known;
+      return known.isEmpty() ? List.of(createVolume(avoid)) : known;
     }
 
-    private List<Volume> known() {
+    private List<Volume> reopenListedVolumes() {
       return CatalogQuery.ListVolumes.all(catalog::query)
           .filter(volume ->
               volume.state() == Volume.State.OPEN
                   && volume.policy().equals(policy)
-                  && !isAway(volume)
-                  && openedAgain(volume))
-          .limit(MAX_SPREAD)
+                  && !isOnAbsentDisk(volume)
+                  && tryReopen(volume))
+          .limit(MAX_OPEN_VOLUMES)
           .toList();
     }
 
     /// Whether the volume's chunks are on an absent disk. Opening the volume would then create it
     /// afresh on another disk.
-    private boolean isAway(Volume volume) {
+    private boolean isOnAbsentDisk(Volume volume) {
       return volume.members().stream()
               .map(nodes::get)
               .anyMatch(node -> node != null && !holds(node, volume))
@@ -163,7 +163,7 @@ public final class OpenVolumes implements VolumeLeases {
       }
     }
 
-    private boolean openedAgain(Volume volume) {
+    private boolean tryReopen(Volume volume) {
       try {
         openAtMembers(volume);
         return true;
@@ -173,7 +173,7 @@ public final class OpenVolumes implements VolumeLeases {
       }
     }
 
-    private Volume make(Set<NodeId> avoid) {
+    private Volume createVolume(Set<NodeId> avoid) {
       List<PlacementCandidate> candidates = new ArrayList<>();
       nodes.forEach((id, node) -> {
         long room =

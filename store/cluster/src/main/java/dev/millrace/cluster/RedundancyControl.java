@@ -14,7 +14,7 @@ public interface RedundancyControl {
   /// Checks that this cluster can support a storage policy.
   ///
   /// @throws dev.millrace.base.MillraceException PRECONDITION_FAILED if it can't
-  void admit(StoragePolicy policy);
+  void requireSupported(StoragePolicy policy);
 
   /// Starts moving all volumes off a node. When that is done, the node is marked as `DRAINED`.
   ///

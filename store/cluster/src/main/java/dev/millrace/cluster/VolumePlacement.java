@@ -43,16 +43,17 @@ public final class VolumePlacement {
       StoragePolicy policy,
       Set<NodeId> avoid,
       RandomGenerator random) {
-    int wanted = policy.members();
-    List<PlacementCandidate> draws = byRoom(candidates, PlacementCandidate::roomBytes, random);
-    if (draws.size() < wanted) {
+    int memberCount = policy.members();
+    List<PlacementCandidate> draws =
+        shuffleByFreeSpace(candidates, PlacementCandidate::roomBytes, random);
+    if (draws.size() < memberCount) {
       throw new MillraceException(
           ErrorCode.DISK_FULL,
           "volume for %s: too little space: it needs %s free in addition to the reserved space (storage.head-room) on %s, and "
                   .formatted(
                       policy,
                       ByteUnits.format(MIN_ROOM_BYTES),
-                      wanted == 1 ? "one node" : wanted + " nodes")
+                      memberCount == 1 ? "one node" : memberCount + " nodes")
               + switch (draws.size()) {
                 case 0 -> "no node has it";
                 case 1 -> "only one has it";
@@ -60,11 +61,11 @@ public final class VolumePlacement {
               }
               + ": free space, add a disk or add a node");
     }
-    return inOrder(draws, avoid).stream().map(PlacementCandidate::node).limit(wanted).toList();
+    return inOrder(draws, avoid).stream().map(PlacementCandidate::node).limit(memberCount).toList();
   }
 
   /// Returns the nodes that have enough free space, in a random order weighted by that space.
-  public static <N> List<N> byRoom(
+  public static <N> List<N> shuffleByFreeSpace(
       List<N> nodes, ToLongFunction<N> roomBytes, RandomGenerator random) {
     List<WeightedDraw<N>> draws = new ArrayList<>();
     for (N node : nodes) {

@@ -38,11 +38,11 @@ final class VolumePool {
   private final List<Volume> volumes = new ArrayList<>();
 
   @GuardedBy("lock")
-  private int turn;
+  private int nextIndex;
 
   /// The task that is getting more volumes, if there is one.
   @GuardedBy("lock")
-  private @Nullable FutureTask<Volume> supplying;
+  private @Nullable FutureTask<Volume> runningFetch;
 
   VolumePool(Supply supply) {
     this.supply = supply;
@@ -50,17 +50,17 @@ final class VolumePool {
 
   /// Returns the next volume, preferring one that has no member in `avoid`.
   ///
-  /// @param wanted the minimum number of volumes to keep in the pool
+  /// @param minVolumes the minimum number of volumes to keep in the pool
   /// @throws MillraceException if the supply fails
-  Volume next(int wanted, Set<NodeId> avoid) {
+  Volume next(int minVolumes, Set<NodeId> avoid) {
     FutureTask<Volume> more;
     lock.lock();
     try {
       Volume volume = pick(avoid);
-      if (volume != null && (volumes.size() >= wanted || supplying != null)) {
+      if (volume != null && (volumes.size() >= minVolumes || runningFetch != null)) {
         return volume;
       }
-      more = supplying != null ? supplying : startSupply(avoid);
+      more = runningFetch != null ? runningFetch : startSupply(avoid);
     } finally {
       lock.unlock();
     }
@@ -78,7 +78,7 @@ final class VolumePool {
   @GuardedBy("lock")
   private @Nullable Volume pick(Set<NodeId> avoid) {
     for (int i = 0; i < volumes.size(); i++) {
-      Volume volume = volumes.get(Math.floorMod(turn++, volumes.size()));
+      Volume volume = volumes.get(Math.floorMod(nextIndex++, volumes.size()));
       if (Collections.disjoint(volume.members(), avoid)) {
         return volume;
       }
@@ -101,7 +101,7 @@ final class VolumePool {
   private FutureTask<Volume> startSupply(Set<NodeId> avoid) {
     Set<NodeId> avoided = Set.copyOf(avoid);
     FutureTask<Volume> task = new FutureTask<>(() -> supply(avoided));
-    supplying = task;
+    runningFetch = task;
     Thread.ofVirtual().name("millrace-volumes").start(task);
     return task;
   }
@@ -115,7 +115,7 @@ final class VolumePool {
       lock.lock();
       try {
         volumes.addAll(more);
-        supplying = null;
+        runningFetch = null;
       } finally {
         lock.unlock();
       }

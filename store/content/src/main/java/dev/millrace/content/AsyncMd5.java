@@ -41,7 +41,7 @@ final class AsyncMd5 {
   @SuppressWarnings("ArrayRecordComponent") // bulk bytes, lent; never compared
   private record Step(byte[] buffer, int from, int to, Runnable after) {}
 
-  private final Executor cpu;
+  private final Executor executor;
   private final Digest digest;
 
   @GuardedBy("this")
@@ -51,8 +51,8 @@ final class AsyncMd5 {
   @GuardedBy("this")
   private boolean running;
 
-  AsyncMd5(Executor cpu, Digest digest) {
-    this.cpu = cpu;
+  AsyncMd5(Executor executor, Digest digest) {
+    this.executor = executor;
     this.digest = digest;
   }
 
@@ -64,24 +64,24 @@ final class AsyncMd5 {
   /// Queues the plaintext bytes `from` to `to` of a chunk's buffer for digesting. The offsets don't
   /// count the gaps that the buffer leaves between frames for authentication tags.
   void add(byte[] buffer, int from, int to, Runnable after) {
-    if (begins(new Step(buffer, from, to, after))) {
-      cpu.execute(this::next);
+    if (enqueue(new Step(buffer, from, to, after))) {
+      executor.execute(this::digestNextStep);
     }
   }
 
-  private synchronized boolean begins(Step step) {
+  private synchronized boolean enqueue(Step step) {
     steps.add(step);
     boolean idle = !running;
     running = true;
     return idle;
   }
 
-  private void next() {
+  private void digestNextStep() {
     Step step = poll();
     if (step != null) {
       update(step.buffer(), step.from(), step.to());
       step.after().run();
-      cpu.execute(this::next);
+      executor.execute(this::digestNextStep);
     }
   }
 

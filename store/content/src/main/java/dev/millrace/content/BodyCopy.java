@@ -64,41 +64,42 @@ final class BodyCopy {
     // Allow one byte more than declared, to detect a body that is too long.
     byte[] buffer = new byte[Math.clamp(limit, 0, SMALL_BYTES - 1) + 1];
     boolean large = false;
-    long taken = 0;
-    int held = 0;
+    long receivedBytes = 0;
+    int bufferedBytes = 0;
     try {
-      for (int count; (count = read(body, buffer, held, taken)) >= 0; ) {
-        taken += count;
-        held += count;
-        if (taken > limit) {
+      for (int count; (count = read(body, buffer, bufferedBytes, receivedBytes)) >= 0; ) {
+        receivedBytes += count;
+        bufferedBytes += count;
+        if (receivedBytes > limit) {
           throw incomplete("it is longer than the " + limit + " bytes announced", null);
         }
         // Hold back the first bytes, so that a body that stalls early takes no memory from the
         // shared pool.
-        if (taken >= SMALL_BYTES) {
-          writer.write(buffer, 0, held);
-          held = 0;
+        if (receivedBytes >= SMALL_BYTES) {
+          writer.write(buffer, 0, bufferedBytes);
+          bufferedBytes = 0;
           if (!large && limit > ByteUnits.MIB && LARGE_BUFFERS.tryAcquire()) {
             large = true;
             buffer = new byte[BUFFER_BYTES];
           }
         }
-        progress.accept(taken);
+        progress.accept(receivedBytes);
       }
     } finally {
       LARGE_BUFFERS.release(large ? 1 : 0);
     }
-    writer.write(buffer, 0, held);
-    if (expectedBytes.isPresent() && taken != limit) {
-      throw incomplete("it ended after " + taken + " of " + limit + " bytes", null);
+    writer.write(buffer, 0, bufferedBytes);
+    if (expectedBytes.isPresent() && receivedBytes != limit) {
+      throw incomplete("it ended after " + receivedBytes + " of " + limit + " bytes", null);
     }
   }
 
-  private int read(InputStream body, byte[] buffer, int offset, long taken) {
+  private int read(InputStream body, byte[] buffer, int offset, long receivedBytes) {
     try {
       return body.read(buffer, offset, buffer.length - offset);
     } catch (IOException e) {
-      throw incomplete("reading it failed after " + taken + " bytes (" + e.getMessage() + ")", e);
+      throw incomplete(
+          "reading it failed after " + receivedBytes + " bytes (" + e.getMessage() + ")", e);
     }
   }
 

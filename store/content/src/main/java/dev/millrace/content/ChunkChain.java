@@ -58,13 +58,13 @@ final class ChunkChain {
   List<MemberFailure> run() {
     List<NodeId> order = order();
     for (int round = chunk.fill().isComplete() ? 2 : 1; round <= 3; round++) {
-      List<MemberFailure> failures = round(order, round < 3 && !volume.striped());
-      var _ = chunk.whole(); // Throws if the writer gave up: no member is at fault.
-      if (!failures.isEmpty() || order.stream().noneMatch(this::lacks)) {
+      List<MemberFailure> failures = sendRound(order, round < 3 && !volume.striped());
+      var _ = chunk.awaitWhole(); // Throws if the writer gave up: no member is at fault.
+      if (!failures.isEmpty() || order.stream().noneMatch(this::stillNeedsChunk)) {
         return failures;
       }
     }
-    return order.stream().filter(this::lacks).map(ChunkChain::declined).toList();
+    return order.stream().filter(this::stillNeedsChunk).map(ChunkChain::declined).toList();
   }
 
   /// Returns the order of the chain: the writer's own machine first, and slow members last. The
@@ -79,23 +79,23 @@ final class ChunkChain {
       Collections.reverse(ring);
     }
     Collections.rotate(ring, turn);
-    NodeId nearest = Collections.min(ring, Comparator.comparing(nodes::reach));
+    NodeId nearest = Collections.min(ring, Comparator.comparing(nodes::reachability));
     Collections.rotate(ring, -ring.indexOf(nearest));
     Set<NodeId> slow = latencies.slow(Clock.system().nanoTime());
     record Rank(NodeId member, Reachability reach, boolean slow) {}
     return ring.stream()
-        .map(member -> new Rank(member, nodes.reach(member), slow.contains(member)))
+        .map(member -> new Rank(member, nodes.reachability(member), slow.contains(member)))
         .sorted(Comparator.comparing(Rank::reach).thenComparing(Rank::slow))
         .map(Rank::member)
         .toList();
   }
 
-  private boolean lacks(NodeId member) {
+  private boolean stillNeedsChunk(NodeId member) {
     return outcomes.getOrDefault(member, Outcome.DECLINED) == Outcome.DECLINED;
   }
 
-  private List<MemberFailure> round(List<NodeId> order, boolean chained) {
-    List<NodeId> due = order.stream().filter(this::lacks).toList();
+  private List<MemberFailure> sendRound(List<NodeId> order, boolean chained) {
+    List<NodeId> pendingMembers = order.stream().filter(this::stillNeedsChunk).toList();
     // `sources[i]` is the node from which member i gets the chunk: the nearest earlier member that
     // accepted it. The list has one extra element, which the last member completes.
     List<CompletableFuture<Optional<NodeId>>> sources = new ArrayList<>();
@@ -104,18 +104,19 @@ final class ChunkChain {
             order.reversed().stream()
                 .filter(one -> outcomes.get(one) == Outcome.STORED)
                 .findFirst()));
-    due.forEach(_ -> sources.add(new CompletableFuture<>()));
+    pendingMembers.forEach(_ -> sources.add(new CompletableFuture<>()));
     long startNanos = Clock.system().nanoTime();
     tookNanos.clear();
     List<MemberFailure> failures =
         replicaWriter.toEach(
-            due,
+            pendingMembers,
             at -> {
-              NodeId member = due.get(at);
+              NodeId member = pendingMembers.get(at);
               Optional<NodeId> source = chained ? sources.get(at).join() : Optional.empty();
-              Optional<NodeId> reached = source.filter(it -> nodes.reaches(member, it));
+              Optional<NodeId> reachableSource = source.filter(it -> nodes.reaches(member, it));
               try {
-                if (!failed && put(member, reached, sources.get(at + 1)) == Outcome.STORED) {
+                if (!failed
+                    && put(member, reachableSource, sources.get(at + 1)) == Outcome.STORED) {
                   tookNanos.put(member, Clock.system().nanoTime() - startNanos);
                 }
               } catch (RuntimeException e) {
@@ -125,9 +126,9 @@ final class ChunkChain {
                 sources.get(at + 1).complete(source);
               }
             });
-    latencies.compare(
+    latencies.markSlowMembers(
         Clock.system().nanoTime(),
-        due.stream()
+        pendingMembers.stream()
             .filter(tookNanos::containsKey)
             .map(member -> Map.entry(member, tookNanos.getOrDefault(member, 0L)))
             .toList(),

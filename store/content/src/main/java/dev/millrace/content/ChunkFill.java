@@ -13,15 +13,15 @@ import java.util.concurrent.TimeUnit;
 final class ChunkFill {
   /// How long a chunk may go without new frames before it counts as stalled. Members reserve memory
   /// for a chunk that they are receiving, so they don't wait longer than this.
-  private static final Duration STALL = Duration.ofSeconds(2);
+  private static final Duration STALL_TIMEOUT = Duration.ofSeconds(2);
 
   private final int frames;
 
   @GuardedBy("this")
-  private int ready;
+  private int readyFrames;
 
   @GuardedBy("this")
-  private long grewNanos = Clock.system().nanoTime();
+  private long lastProgressNanos = Clock.system().nanoTime();
 
   @GuardedBy("this")
   private boolean abandoned;
@@ -35,8 +35,8 @@ final class ChunkFill {
   }
 
   synchronized void grewTo(int count) {
-    ready = count;
-    grewNanos = Clock.system().nanoTime();
+    readyFrames = count;
+    lastProgressNanos = Clock.system().nanoTime();
     notifyAll();
   }
 
@@ -47,13 +47,14 @@ final class ChunkFill {
   }
 
   synchronized boolean isComplete() {
-    return ready == frames;
+    return readyFrames == frames;
   }
 
   synchronized boolean isStalled() {
     return !isComplete()
         && (abandoned
-            || Clock.system().nanoTime() - grewNanos > Clock.system().stretch(STALL).toNanos());
+            || Clock.system().nanoTime() - lastProgressNanos
+                > Clock.system().stretch(STALL_TIMEOUT).toNanos());
   }
 
   /// Waits up to `atMost` for `count` frames, and returns whether they are ready.
@@ -61,21 +62,21 @@ final class ChunkFill {
     long endNanos = Clock.system().nanoTime() + atMost.toNanos();
     try {
       for (long left = atMost.toNanos();
-          ready < count && !abandoned && left > 0;
+          readyFrames < count && !abandoned && left > 0;
           left = endNanos - Clock.system().nanoTime()) {
         TimeUnit.NANOSECONDS.timedWait(this, left);
       }
     } catch (InterruptedException e) {
       throw Waits.interrupted("write: interrupted while waiting for its bytes: try again", e);
     }
-    return ready >= count;
+    return readyFrames >= count;
   }
 
   /// Waits for `count` frames, however slowly the writer's input arrives.
   ///
   /// @throws MillraceException CANCELLED if the write is abandoned
   synchronized void await(int count) {
-    while (!await(count, STALL)) {
+    while (!await(count, STALL_TIMEOUT)) {
       if (abandoned) {
         throw InFlightChunks.abandoned();
       }

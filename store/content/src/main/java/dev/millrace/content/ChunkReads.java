@@ -25,7 +25,7 @@ final class ChunkReads {
   private final ReplicaSelector replicaSelector;
 
   ChunkReads(VolumeRows rows, StorageNodes nodes, BufferPool pool) {
-    this(rows, nodes, pool, new ReplicaSelector(nodes::reach));
+    this(rows, nodes, pool, new ReplicaSelector(nodes::reachability));
   }
 
   private ChunkReads(
@@ -47,7 +47,7 @@ final class ChunkReads {
     Volume row = rows.volume(chunk.volume());
     return !row.striped()
         && row.members().stream()
-            .map(nodes::reach)
+            .map(nodes::reachability)
             .anyMatch(reach ->
                 reach == StorageNodes.Reachability.SELF
                     || reach == StorageNodes.Reachability.OWN_DISKS);
@@ -94,12 +94,12 @@ final class ChunkReads {
       }
       StripeRead stripe = new StripeRead(nodes, replicaSelector, request, retries.timeoutNanos());
       Volume row = rows.volume(volume);
-      if (row.striped() ? stripe.from(row) : read.from(row)) {
+      if (row.striped() ? stripe.readFrom(row) : read.readFrom(row)) {
         return;
       }
       // A repair may have moved or converted the volume since it was looked up.
       row = rows.refresh(volume);
-      if (row.striped() ? stripe.from(row) : read.from(row)) {
+      if (row.striped() ? stripe.readFrom(row) : read.readFrom(row)) {
         return;
       }
       List<MemberFailure> failures = row.striped() ? stripe.failures() : read.failures();
@@ -107,30 +107,30 @@ final class ChunkReads {
           failures.stream().filter(MemberFailure::remote).map(MemberFailure::code).toList();
       boolean timedOut = codes.contains(ErrorCode.TIMEOUT);
       // Keep retrying a slow node, but retry a node that is down only once.
-      boolean hope =
+      boolean worthRetrying =
           timedOut
               || codes.contains(ErrorCode.BUSY)
               || (first && codes.contains(ErrorCode.UNAVAILABLE));
       Optional<Duration> pause = retries.failed(Clock.system().paced().nanoTime(), timedOut);
-      if (!hope || pause.isEmpty()) {
+      if (!worthRetrying || pause.isEmpty()) {
         throw row.striped()
             ? stripe.failure(row)
-            : noCopy(request.run(), failures.stream().map(MemberFailure::reason).toList());
+            : noGoodCopyError(request.run(), failures.stream().map(MemberFailure::reason).toList());
       }
       Waits.pause("read", pause.get());
     }
   }
 
-  private static MillraceException noCopy(Run run, List<MillraceException> failures) {
+  private static MillraceException noGoodCopyError(Run run, List<MillraceException> failures) {
     StringBuilder reasons = new StringBuilder();
-    boolean mayChange = failures.isEmpty(); // No node has the volume at the moment.
+    boolean temporary = failures.isEmpty(); // No node has the volume at the moment.
     for (MillraceException failure : failures) {
       reasons.append(reasons.isEmpty() ? "" : "; ").append(failure.getMessage());
-      mayChange |= mayChange(failure.code());
+      temporary |= mayChange(failure.code());
     }
     MillraceException result =
         new MillraceException(
-            mayChange ? ErrorCode.UNAVAILABLE : ErrorCode.CORRUPT_DATA,
+            temporary ? ErrorCode.UNAVAILABLE : ErrorCode.CORRUPT_DATA,
             "chunk %s of volume %s: no good copy of frames %s to %s (%s): "
                     .formatted(
                         run.chunk(),
@@ -138,7 +138,7 @@ final class ChunkReads {
                         run.firstFrame(),
                         run.firstFrame() + run.frameCount() - 1,
                         reasons)
-                + (mayChange
+                + (temporary
                     ? "try again when its nodes are back"
                     : "restore the file from a backup, and scrub to find what else is damaged"),
             failures.isEmpty() ? null : failures.getFirst());

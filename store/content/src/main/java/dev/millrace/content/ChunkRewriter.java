@@ -63,7 +63,7 @@ public final class ChunkRewriter {
 
   /// While nodes are busy with user requests, each chunk is followed by a pause of this many times
   /// the time it took to rewrite.
-  private static final int GIVE_WAY_STEPS = 3;
+  private static final int BUSY_PAUSE_FACTOR = 3;
 
   /// Identifies a group of versions that share their chunks because they are copies of each other.
   /// They still share their chunks after the rewrite.
@@ -74,29 +74,29 @@ public final class ChunkRewriter {
   private final Catalog catalog;
   private final ContentStore content;
   private final long bytesPerSecond;
-  private final BooleanSupplier inUse;
+  private final BooleanSupplier anyNodeBusy;
   private final Clock clock;
-  private final Consumer<List<ChunkId>> replaced;
-  private final Map<Group, Long> restingUntilNanos = new HashMap<>();
-  private long dueNanos;
+  private final Consumer<List<ChunkId>> onChunksReplaced;
+  private final Map<Group, Long> skippedUntilNanos = new HashMap<>();
+  private long nextSearchNanos;
 
   /// @param bytesPerSecond the rate limit, or 0 for none
-  /// @param inUse tells whether any node is currently busy with user requests
-  /// @param replaced receives the old chunks after each command. It may block
+  /// @param anyNodeBusy tells whether any node is currently busy with user requests
+  /// @param onChunksReplaced receives the old chunks after each command. It may block
   public ChunkRewriter(
       Catalog catalog,
       ContentStore content,
       long bytesPerSecond,
-      BooleanSupplier inUse,
+      BooleanSupplier anyNodeBusy,
       Clock clock,
-      Consumer<List<ChunkId>> replaced) {
+      Consumer<List<ChunkId>> onChunksReplaced) {
     this.catalog = catalog;
     this.content = content;
     this.bytesPerSecond = bytesPerSecond;
-    this.inUse = inUse;
+    this.anyNodeBusy = anyNodeBusy;
     this.clock = clock;
-    this.replaced = replaced;
-    this.dueNanos = clock.nanoTime();
+    this.onChunksReplaced = onChunksReplaced;
+    this.nextSearchNanos = clock.nanoTime();
   }
 
   /// Searches for versions that need converting, and converts them before returning.
@@ -108,30 +108,30 @@ public final class ChunkRewriter {
     if (volumes.isEmpty()) {
       return;
     }
-    if (startNanos - dueNanos < 0) {
+    if (startNanos - nextSearchNanos < 0) {
       DutyRun.skipped();
       return;
     }
-    restingUntilNanos.values().removeIf(until -> startNanos - until >= 0);
-    if (!restingUntilNanos.isEmpty()) {
+    skippedUntilNanos.values().removeIf(until -> startNanos - until >= 0);
+    if (!skippedUntilNanos.isEmpty()) {
       DutyRun.skipped();
     }
     Map<Group, List<ObjectRef>> groups = search(volumes);
-    dueNanos = clock.nanoTime() + PAUSE_FACTOR * (clock.nanoTime() - startNanos);
+    nextSearchNanos = clock.nanoTime() + PAUSE_FACTOR * (clock.nanoTime() - startNanos);
     for (Map.Entry<Group, List<ObjectRef>> group : groups.entrySet()) {
       try {
         rewrite(group.getKey().policy(), group.getValue(), volumes);
       } catch (MillraceException e) {
-        boolean ofVersion =
+        boolean concernsOnlyThisVersion =
             switch (e.code()) {
               case CORRUPT_DATA, UNAVAILABLE, NO_SUCH_BUCKET, NO_SUCH_KEY, NO_SUCH_VERSION -> true;
               default -> false;
             };
-        if (!ofVersion) {
-          dueNanos = clock.nanoTime() + BACK_OFF.toNanos();
+        if (!concernsOnlyThisVersion) {
+          nextSearchNanos = clock.nanoTime() + BACK_OFF.toNanos();
           throw e;
         }
-        restingUntilNanos.put(group.getKey(), clock.nanoTime() + BACK_OFF.toNanos());
+        skippedUntilNanos.put(group.getKey(), clock.nanoTime() + BACK_OFF.toNanos());
         LOG.warn(
             "event=rewrite-failed chunk={} reason=\"{}\"", group.getKey().first(), e.getMessage());
         DutyRun.failed(e);
@@ -163,7 +163,7 @@ public final class ChunkRewriter {
         }
         Group group =
             group(version, policy, volumes)
-                .filter(it -> !restingUntilNanos.containsKey(it))
+                .filter(it -> !skippedUntilNanos.containsKey(it))
                 .orElse(null);
         if (group != null
             && (found < MAX_VERSIONS || groups.containsKey(group))
@@ -196,22 +196,23 @@ public final class ChunkRewriter {
     StoredVersion version =
         LocalFiles.requireStored(ref, catalog.query(new CatalogQuery.GetVersion(ref)));
     List<Extent> extents = version.stored().content().extents();
-    List<Integer> due =
+    List<Integer> indexesToRewrite =
         IntStream.range(0, extents.size())
             .filter(index -> mustLeave(extents.get(index), policy, volumes))
             .boxed()
             .toList();
-    for (int from = 0; from < due.size(); from += BATCH_CHUNKS) {
+    for (int from = 0; from < indexesToRewrite.size(); from += BATCH_CHUNKS) {
       if (!catalog.query(new CatalogQuery.GetBucket(ref.bucket())).policy().equals(policy)) {
         return;
       }
-      List<Integer> batch = due.subList(from, Math.min(due.size(), from + BATCH_CHUNKS));
+      List<Integer> batch =
+          indexesToRewrite.subList(from, Math.min(indexesToRewrite.size(), from + BATCH_CHUNKS));
       List<ChunkId> old = batch.stream().map(index -> extents.get(index).chunk()).toList();
       // If the command fails, the garbage collector later frees the new chunks as orphans.
       catalog.execute(new CatalogCommand.ReplaceChunks(versions, old, write(version, batch)));
-      replaced.accept(old);
+      onChunksReplaced.accept(old);
     }
-    LOG.info("event=version-rewritten version={} chunks={}", version.id(), due.size());
+    LOG.info("event=version-rewritten version={} chunks={}", version.id(), indexesToRewrite.size());
   }
 
   /// Rewrites the given extents of a version, and verifies them by reading them back.
@@ -225,7 +226,7 @@ public final class ChunkRewriter {
         open(version, manifest)
             .transferTo(0, manifest.sizeBytes(), OutputStream.nullOutputStream());
         Duration took = Duration.ofNanos(clock.nanoTime() - startNanos);
-        for (int step = 0; step < GIVE_WAY_STEPS && inUse.getAsBoolean(); step++) {
+        for (int step = 0; step < BUSY_PAUSE_FACTOR && anyNodeBusy.getAsBoolean(); step++) {
           Waits.pause("conversion", took);
         }
         long allowedNanos =

@@ -49,7 +49,7 @@ final class ChunkSender {
       // Avoid slow nodes only while no node has failed. The leader avoids either all the listed
       // nodes or none, so listing both could make it choose a failed node again.
       Set<NodeId> avoid =
-          write.avoid().isEmpty() && plainBytes > ReplicaWriter.SHORT_BYTES
+          write.avoid().isEmpty() && plainBytes > ReplicaWriter.MAX_DIRECT_BYTES
               ? replicaWriter.latencies().slow(Clock.system().nanoTime())
               : write.avoid();
       ChunkAllocator.Placement placement = allocator.placement(sized.position(), avoid);
@@ -68,13 +68,13 @@ final class ChunkSender {
       if (failures.isEmpty()) {
         return new Extent(placement.id(), plainBytes);
       }
-      giveUp(placement, failures);
-      Waits.pause("write", write.failed(Clock.system().paced().nanoTime(), failures));
-      cipher.decryptInPlace(chunk.whole().buffer());
+      abandonAttempt(placement, failures);
+      Waits.pause("write", write.recordFailures(Clock.system().paced().nanoTime(), failures));
+      cipher.decryptInPlace(chunk.awaitWhole().buffer());
     }
   }
 
-  private void giveUp(ChunkAllocator.Placement placement, List<MemberFailure> failures) {
+  private void abandonAttempt(ChunkAllocator.Placement placement, List<MemberFailure> failures) {
     Map<NodeId, ErrorCode> reasons = new HashMap<>();
     for (MemberFailure failure : failures) {
       LOG.info(

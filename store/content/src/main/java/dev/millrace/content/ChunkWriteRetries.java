@@ -78,7 +78,7 @@ final class ChunkWriteRetries {
   ///
   /// @return the pause before the next attempt
   /// @throws MillraceException the failure, if the write should give up
-  Duration failed(long nowNanos, List<MemberFailure> failures) {
+  Duration recordFailures(long nowNanos, List<MemberFailure> failures) {
     Map<Cause, MillraceException> causes = new EnumMap<>(Cause.class);
     for (MemberFailure failure : failures) {
       Cause cause = Cause.of(failure);
@@ -98,12 +98,12 @@ final class ChunkWriteRetries {
     if (full != null && ++fullVolumes > MAX_FULL_VOLUMES) {
       throw full;
     }
-    MillraceException old = causes.remove(Cause.OLD_LEASE);
-    if (old != null && ++oldLeases > MAX_OLD_LEASES) {
-      throw old;
+    MillraceException staleLease = causes.remove(Cause.OLD_LEASE);
+    if (staleLease != null && ++oldLeases > MAX_OLD_LEASES) {
+      throw staleLease;
     }
     if (causes.isEmpty()) {
-      return old == null ? Duration.ZERO : retries.nextPause();
+      return staleLease == null ? Duration.ZERO : retries.nextPause();
     }
     boolean timedOut = failures.stream().anyMatch(failure -> failure.code() == ErrorCode.TIMEOUT);
     return retries.failed(nowNanos, timedOut).orElseThrow(causes.values().iterator()::next);

@@ -24,29 +24,30 @@ final class ConditionalVersions {
 
   /// Adds the version or delete marker, and returns it.
   ///
-  /// @param current the expected current version, or empty for no condition
-  /// @param adding the command that adds a version to this key
+  /// @param expectedCurrent the expected current version, or empty for no condition
+  /// @param addCommand the command that adds a version to this key
   /// @throws MillraceException INPUT_CHANGED if the current version isn't the expected one
   static <V extends ObjectVersion> V add(
       Catalog catalog,
       BucketName bucket,
       ObjectKey key,
-      Optional<VersionId> current,
-      CatalogCommand<V> adding) {
-    if (current.isEmpty()) {
-      return catalog.execute(adding);
+      Optional<VersionId> expectedCurrent,
+      CatalogCommand<V> addCommand) {
+    if (expectedCurrent.isEmpty()) {
+      return catalog.execute(addCommand);
     }
     try {
-      return catalog.execute(new CatalogCommand.IfCurrent<>(bucket, key, current, adding));
+      return catalog.execute(
+          new CatalogCommand.IfCurrent<>(bucket, key, expectedCurrent, addCommand));
     } catch (MillraceException e) {
       if (e.code() != ErrorCode.UNSUPPORTED) {
         throw e;
       }
     }
-    if (newest(catalog, bucket, key, Optional.empty()).equals(current)) {
-      V added = catalog.execute(adding);
+    if (newest(catalog, bucket, key, Optional.empty()).equals(expectedCurrent)) {
+      V added = catalog.execute(addCommand);
       var below = new ListRequest.Cursor(key.value(), Optional.of(added.id()));
-      if (newest(catalog, bucket, key, Optional.of(below)).equals(current)) {
+      if (newest(catalog, bucket, key, Optional.of(below)).equals(expectedCurrent)) {
         return added;
       }
       catalog.execute(new CatalogCommand.DestroyVersion(bucket, key, added.id()));

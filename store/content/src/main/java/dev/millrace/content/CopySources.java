@@ -37,7 +37,8 @@ public final class CopySources {
 
   /// Records the sources of a copy, and must be called before the copy is committed. Does nothing
   /// in a cluster whose data format is too old to store these records.
-  public static void note(Catalog catalog, VersionId id, Stored copy, List<Source> sources) {
+  public static void recordSources(
+      Catalog catalog, VersionId id, Stored copy, List<Source> sources) {
     if (sources.isEmpty()) {
       return;
     }

@@ -42,16 +42,16 @@ public final class DirectFiles implements Files {
 
   private final Files gateway;
   private final Plans plans;
-  private final long leastBytes;
+  private final long minDirectBytes;
 
   @GuardedBy("this")
   private @Nullable Parts parts;
 
-  /// @param leastBytes the smallest transfer that uses a plan
-  public DirectFiles(Files gateway, Plans plans, long leastBytes) {
+  /// @param minDirectBytes the smallest transfer that uses a plan
+  public DirectFiles(Files gateway, Plans plans, long minDirectBytes) {
     this.gateway = gateway;
     this.plans = plans;
-    this.leastBytes = leastBytes;
+    this.minDirectBytes = minDirectBytes;
   }
 
   /// Returns the resources that all transfers share. They are created on first use, since most
@@ -80,32 +80,33 @@ public final class DirectFiles implements Files {
   /// gateway.
   @Override
   public ObjectInfo put(PutRequest request, InputStream body) {
-    if (request.expectedBytes().orElse(0L) < leastBytes
+    if (request.expectedBytes().orElse(0L) < minDirectBytes
         || !(body instanceof FileBody file)
         || !file.rewind()) {
       return gateway.put(request, body);
     }
     // Use the same version id on both routes, so that the file is stored only once if the commit's
     // response is lost.
-    PutRequest named =
+    PutRequest withVersionId =
         request.as(request.version().orElseGet(() -> new VersionId(parts().ids().timeOrdered())));
     if (!request.file().equals(FileAttributes.NONE)) {
-      named = named.with(request.file().withSparse(SparseFiles.hasHoles(file.path())));
+      withVersionId =
+          withVersionId.with(request.file().withSparse(SparseFiles.hasHoles(file.path())));
     }
     try {
-      return new PlannedPut(plans, plans.write(named)).run(parts(), named, body);
+      return new PlannedPut(plans, plans.write(withVersionId)).run(parts(), withVersionId, body);
     } catch (MillraceException e) {
       if (!gatewayMayHelp(e) || !file.rewind()) {
         throw e;
       }
-      return gateway.put(named, body);
+      return gateway.put(withVersionId, body);
     }
   }
 
   /// Needs only one request: the gateway responds with either a plan or the bytes.
   @Override
   public OpenObject open(ObjectRef ref, ByteRange range) {
-    return open(ref, range, leastBytes);
+    return open(ref, range, minDirectBytes);
   }
 
   private OpenObject open(ObjectRef ref, ByteRange range, long planFromBytes) {

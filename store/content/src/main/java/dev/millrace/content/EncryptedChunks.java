@@ -52,7 +52,7 @@ public final class EncryptedChunks {
 
   /// Returns a chunk's size and header. Fails with CHUNK_GONE if no reachable node has the chunk.
   public ChunkInfo info(ChunkId chunk) {
-    return presenceCheck.await(chunk);
+    return presenceCheck.findWithRetries(chunk);
   }
 
   /// Reads a whole encrypted chunk into the beginning of `into`, verifying its checksums.
@@ -85,7 +85,7 @@ public final class EncryptedChunks {
   /// Stores a chunk on all members of an open volume. If any member fails, throws the first
   /// failure.
   public void put(Volume volume, EncryptedChunk chunk) {
-    requireNone(replicaWriter.put(volume, chunk, TIMEOUT_NANOS));
+    throwFirstFailure(replicaWriter.put(volume, chunk, TIMEOUT_NANOS));
   }
 
   /// Stores a batch of small chunks at the members of a volume.
@@ -96,13 +96,13 @@ public final class EncryptedChunks {
           .gather(
               Gatherers.mapConcurrent(8, chunk -> replicaWriter.put(volume, chunk, TIMEOUT_NANOS)))
           .toList()
-          .forEach(EncryptedChunks::requireNone);
+          .forEach(EncryptedChunks::throwFirstFailure);
     } else {
-      requireNone(replicaWriter.putAll(volume, batch, TIMEOUT_NANOS));
+      throwFirstFailure(replicaWriter.putAll(volume, batch, TIMEOUT_NANOS));
     }
   }
 
-  private static void requireNone(List<MemberFailure> failures) {
+  private static void throwFirstFailure(List<MemberFailure> failures) {
     if (!failures.isEmpty()) {
       throw failures.getFirst().reason();
     }

@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
 final class EncryptedContentReader implements ContentReader {
   /// A fetch that takes this long turns on read-ahead. Reading 1 MiB from the page cache takes
   /// about a third of this time.
-  private static final long SLOW_NANOS = 1_000_000;
+  private static final long SLOW_FETCH_NANOS = 1_000_000;
 
   private static final long LONG_TRANSFER_BYTES = Limits.CHUNK_BYTES;
 
@@ -54,7 +54,7 @@ final class EncryptedContentReader implements ContentReader {
 
   /// The window that replaces [#DISK_WINDOW] while memory is plentiful and the fetching threads
   /// also decrypt.
-  private static final int OPENING_WINDOW = 4;
+  private static final int DECRYPTING_WINDOW = 4;
 
   private final ReadTally tally = new ReadTally();
   private final ChunkReads reads;
@@ -184,31 +184,36 @@ final class EncryptedContentReader implements ContentReader {
     private final byte @Nullable [] plain;
 
     /// Whether `plain` holds the whole verified piece. Read it only after `outcome` has completed.
-    private boolean opened;
+    private boolean decrypted;
 
-    Fetch(Piece piece, byte[] encrypted, boolean ahead) {
+    Fetch(Piece piece, byte[] encrypted, boolean readAhead) {
       this.piece = piece;
       this.encrypted = encrypted;
       Extent extent = piece.extent();
       ChunkCipher own =
-          ahead && pool.hasPlenty() ? ciphers.apply(extent.chunk(), extent.lengthBytes()) : null;
+          readAhead && pool.hasPlenty()
+              ? ciphers.apply(extent.chunk(), extent.lengthBytes())
+              : null;
       this.plain = own == null ? null : pool.tryAcquire(Size.of(encrypted)).orElse(null);
-      this.outcome = ahead ? ReadAhead.start(() -> run(own)) : ReadAhead.now(() -> run(own));
+      this.outcome = readAhead ? ReadAhead.start(() -> run(own)) : ReadAhead.now(() -> run(own));
     }
 
-    private Optional<MillraceException> run(@Nullable ChunkCipher opener) {
+    private Optional<MillraceException> run(@Nullable ChunkCipher decryptor) {
       try {
         read(piece, encrypted, _ -> {});
-        opened = opener != null && plain != null && isGood(() -> openAll(opener, plain));
+        decrypted =
+            decryptor != null
+                && plain != null
+                && decryptsCleanly(() -> decryptAll(decryptor, plain));
         return Optional.empty();
       } catch (MillraceException e) {
         return Optional.of(e);
       }
     }
 
-    private void openAll(ChunkCipher opener, byte[] target) {
+    private void decryptAll(ChunkCipher decryptor, byte[] target) {
       for (int i = 0; i < piece.frameCount(); i++) {
-        opener.decryptFrame(
+        decryptor.decryptFrame(
             piece.firstFrame() + i,
             encrypted,
             i * EncryptedChunk.ENCRYPTED_FRAME_BYTES,
@@ -225,10 +230,10 @@ final class EncryptedContentReader implements ContentReader {
         throw failure.get();
       }
       Written written = new Written(sink);
-      if (opened && plain != null) {
+      if (decrypted && plain != null) {
         write(sink, plain, piece.from() % Limits.FRAME_BYTES, piece.length());
-      } else if (!isGood(() -> openTo(piece, encrypted, written))) {
-        read(piece, encrypted, bytes -> openTo(piece, bytes, written));
+      } else if (!decryptsCleanly(() -> decryptToSink(piece, encrypted, written))) {
+        read(piece, encrypted, bytes -> decryptToSink(piece, bytes, written));
       }
     }
 
@@ -256,14 +261,14 @@ final class EncryptedContentReader implements ContentReader {
     private final Deque<Fetch> fetches = new ArrayDeque<>();
     private final Deque<byte[]> idle = new ArrayDeque<>();
     private @Nullable Piece next;
-    private boolean ahead;
+    private boolean readAhead;
 
     Window(long position, long length) {
       byte[] encrypted = pool.acquire(framesSpanned(position, length));
       this.end = position + length;
       this.size = Size.of(encrypted);
       this.next = first(position, length, encrypted);
-      this.ahead = length >= LONG_TRANSFER_BYTES && pool.hasPlenty();
+      this.readAhead = length >= LONG_TRANSFER_BYTES && pool.hasPlenty();
       idle.add(encrypted);
       this.lentFrame =
           frame == null && pool.hasPlenty() ? pool.tryAcquire(Size.SMALL).orElse(null) : null;
@@ -282,16 +287,16 @@ final class EncryptedContentReader implements ContentReader {
     private void fill() {
       for (Piece piece = next; piece != null && hasBufferFor(piece); piece = next) {
         long begin = clock.nanoTime();
-        Fetch fetch = new Fetch(piece, idle.getFirst(), ahead);
+        Fetch fetch = new Fetch(piece, idle.getFirst(), readAhead);
         idle.removeFirst();
         fetches.add(fetch);
-        ahead |= clock.nanoTime() - begin >= SLOW_NANOS;
+        readAhead |= clock.nanoTime() - begin >= SLOW_FETCH_NANOS;
         next = next(piece, end, fetch.encrypted);
       }
     }
 
     private boolean hasBufferFor(Piece piece) {
-      if (idle.isEmpty() && ahead && mayGrow(piece)) {
+      if (idle.isEmpty() && readAhead && mayGrow(piece)) {
         pool.tryAcquire(size).ifPresent(idle::add);
       }
       return !idle.isEmpty();
@@ -301,7 +306,7 @@ final class EncryptedContentReader implements ContentReader {
       return fetches.size() < DISK_WINDOW
           || (pool.hasPlenty()
               && fetches.size()
-                  < (reads.isHere(piece.extent().chunk()) ? OPENING_WINDOW : NETWORK_WINDOW));
+                  < (reads.isHere(piece.extent().chunk()) ? DECRYPTING_WINDOW : NETWORK_WINDOW));
     }
 
     @Override
@@ -341,7 +346,7 @@ final class EncryptedContentReader implements ContentReader {
   }
 
   /// Runs the decryption, and returns false if the prefetched frames fail authentication.
-  private static boolean isGood(Runnable opening) {
+  private static boolean decryptsCleanly(Runnable opening) {
     return Failures.tolerating(ErrorCode.CORRUPT_DATA, opening);
   }
 
@@ -418,21 +423,21 @@ final class EncryptedContentReader implements ContentReader {
 
   /// Decrypts whole frames directly into the target, and partial frames by way of [#frame].
   private void decryptInto(Piece piece, byte[] encrypted, byte[] target, int offset) {
-    ChunkCipher opener = cipher(piece.extent());
+    ChunkCipher decryptor = cipher(piece.extent());
     int end = piece.from() + piece.length();
     for (int i = 0; i < piece.frameCount(); i++) {
       int number = piece.firstFrame() + i;
       int start = number * Limits.FRAME_BYTES;
-      int size = opener.frameBytes(number);
+      int size = decryptor.frameBytes(number);
       int from = Math.max(start, piece.from());
       int to = Math.min(start + size, end);
       int encryptedAt = i * EncryptedChunk.ENCRYPTED_FRAME_BYTES;
       int targetAt = offset + from - piece.from();
       if (from == start && to == start + size) {
-        opener.decryptFrame(number, encrypted, encryptedAt, target, targetAt);
+        decryptor.decryptFrame(number, encrypted, encryptedAt, target, targetAt);
       } else {
         byte[] plain = frame();
-        opener.decryptFrame(number, encrypted, encryptedAt, plain, 0);
+        decryptor.decryptFrame(number, encrypted, encryptedAt, plain, 0);
         System.arraycopy(plain, from - start, target, targetAt, to - from);
         heldFrom = starts[piece.index()] + start;
         heldTo = heldFrom + size;
@@ -451,15 +456,15 @@ final class EncryptedContentReader implements ContentReader {
     }
   }
 
-  private void openTo(Piece piece, byte[] encrypted, Written written) {
-    ChunkCipher opener = cipher(piece.extent());
+  private void decryptToSink(Piece piece, byte[] encrypted, Written written) {
+    ChunkCipher decryptor = cipher(piece.extent());
     int end = piece.from() + piece.length();
     byte[] plain = frame();
     while (written.frames < piece.frameCount()) {
       int number = piece.firstFrame() + written.frames;
       int start = number * Limits.FRAME_BYTES;
       int size =
-          opener.decryptFrame(
+          decryptor.decryptFrame(
               number, encrypted, written.frames * EncryptedChunk.ENCRYPTED_FRAME_BYTES, plain, 0);
       int from = Math.max(start, piece.from());
       int to = Math.min(start + size, end);
@@ -470,7 +475,7 @@ final class EncryptedContentReader implements ContentReader {
 
   private byte[] open(Content.Inline inline) {
     byte[] plain = new byte[(int) sizeBytes];
-    ChunkCipher opener = ciphers.apply(inline.sealedAs(), plain.length);
+    ChunkCipher decryptor = ciphers.apply(inline.sealedAs(), plain.length);
     byte[] encrypted = inline.sealed().toArray();
     if (encrypted.length != EncryptedChunk.encryptedLength(plain.length)) {
       throw new MillraceException(
@@ -478,7 +483,7 @@ final class EncryptedContentReader implements ContentReader {
           "inline content: %s sealed bytes for %s: restore the catalog from its backup"
               .formatted(encrypted.length, plain.length));
     }
-    opener.decryptFrame(0, encrypted, 0, plain, 0);
+    decryptor.decryptFrame(0, encrypted, 0, plain, 0);
     return plain;
   }
 

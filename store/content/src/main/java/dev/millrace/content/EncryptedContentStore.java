@@ -119,12 +119,12 @@ public final class EncryptedContentStore implements ContentStore {
     // Limit the chunks that are sent while they are still being filled, because each receiving node
     // has only about half this much memory for the chunks of all writers.
     int earlyFrames = (int) (pool.ceilingBytes(BufferPool.Size.SMALL) / 4 / Limits.FRAME_BYTES);
-    ThreadPoolExecutor md5 = digesters(Runtime.getRuntime().availableProcessors());
+    ThreadPoolExecutor md5 = newMd5Pool(Runtime.getRuntime().availableProcessors());
     return new EncryptedContentWriter.Parts(pool, ids, md5, writers, new Semaphore(earlyFrames));
   }
 
   /// Creates the MD5 thread pool, whose threads exit when idle.
-  private static ThreadPoolExecutor digesters(int threads) {
+  private static ThreadPoolExecutor newMd5Pool(int threads) {
     ThreadPoolExecutor pool =
         new ThreadPoolExecutor(
             threads,

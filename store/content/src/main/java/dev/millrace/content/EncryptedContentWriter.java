@@ -69,11 +69,11 @@ final class EncryptedContentWriter implements ContentWriter {
   private final ActiveWriters.Handle handle;
 
   private byte @Nullable [] buffer;
-  private @Nullable EarlyChunk early;
+  private @Nullable EarlyChunk earlyChunk;
   private long expectedBytes;
-  private int filled;
-  private int digested;
-  private int dispatched;
+  private int filledBytes;
+  private int digestedBytes;
+  private int dispatchedChunks;
   private long sentBytes;
   private boolean ended;
 
@@ -103,16 +103,16 @@ final class EncryptedContentWriter implements ContentWriter {
     Objects.checkFromIndexSize(offset, length, source.length);
     Check.that(!ended, "write after the end of %d bytes", sentBytes);
     Check.that(
-        expectedBytes == 0 || sentBytes + filled + length <= expectedBytes,
+        expectedBytes == 0 || sentBytes + filledBytes + length <= expectedBytes,
         "more than the %d bytes that were promised",
         expectedBytes);
     inFlight.throwFailure();
     for (int from = offset, end = offset + length; from < end; ) {
       byte[] target = bufferWithSpace(end - from);
-      int inFrame = filled % Limits.FRAME_BYTES;
+      int inFrame = filledBytes % Limits.FRAME_BYTES;
       int count = Math.min(end - from, Limits.FRAME_BYTES - inFrame);
-      System.arraycopy(source, from, target, encryptedOffset(filled), count);
-      filled += count;
+      System.arraycopy(source, from, target, encryptedOffset(filledBytes), count);
+      filledBytes += count;
       from += count;
       digestAhead(target);
     }
@@ -130,13 +130,13 @@ final class EncryptedContentWriter implements ContentWriter {
     byte[] current = buffer;
     if (current != null) {
       int capacity = Size.of(current).frames() * Limits.FRAME_BYTES;
-      if (filled < capacity) {
+      if (filledBytes < capacity) {
         return current;
       }
-      if (filled < Limits.CHUNK_BYTES && early == null) {
+      if (filledBytes < Limits.CHUNK_BYTES && earlyChunk == null) {
         Optional<byte[]> grown = parts.pool().tryAcquire(Size.of(current).larger());
         if (grown.isPresent()) {
-          System.arraycopy(current, 0, grown.get(), 0, encryptedOffset(filled));
+          System.arraycopy(current, 0, grown.get(), 0, encryptedOffset(filledBytes));
           buffer = grown.get();
           parts.pool().release(current);
           return grown.get();
@@ -146,14 +146,14 @@ final class EncryptedContentWriter implements ContentWriter {
     }
     int restBytes = Math.clamp(expectedBytes - sentBytes, 0, Limits.CHUNK_BYTES);
     if (expectedBytes > Size.MEDIUM.bytes()
-        && restBytes > ReplicaWriter.SHORT_BYTES
+        && restBytes > ReplicaWriter.MAX_DIRECT_BYTES
         && inFlight.wantsEarlyChunk()) {
       beginEarly(restBytes);
     }
     byte[] fresh = buffer;
     if (fresh == null) {
       fresh =
-          dispatched == 0
+          dispatchedChunks == 0
               ? parts
                   .pool()
                   .acquire(EncryptedChunk.frameCount(Math.min(wantedBytes, Limits.CHUNK_BYTES)))
@@ -171,10 +171,10 @@ final class EncryptedContentWriter implements ContentWriter {
       try {
         beginEarly(size, restBytes, held);
       } finally {
-        parts.earlyFrames().release(early == null ? held : 0);
+        parts.earlyFrames().release(earlyChunk == null ? held : 0);
       }
     }
-    if (early == null && (held == 0 || expectedBytes <= SHORT_STREAM_BYTES)) {
+    if (earlyChunk == null && (held == 0 || expectedBytes <= SHORT_STREAM_BYTES)) {
       beginEarly(Size.MEDIUM, restBytes, 0);
     }
   }
@@ -186,8 +186,9 @@ final class EncryptedContentWriter implements ContentWriter {
       int plainBytes = Math.min(restBytes, size.frames() * Limits.FRAME_BYTES);
       boolean last = sentBytes + plainBytes == expectedBytes;
       ChunkSender.SizedChunk sized =
-          sized(fresh, new ChunkPosition(dispatched, sentBytes, plainBytes, last, last), true);
-      early = new EarlyChunk(sized, heldFrames, send(sized));
+          sized(
+              fresh, new ChunkPosition(dispatchedChunks, sentBytes, plainBytes, last, last), true);
+      earlyChunk = new EarlyChunk(sized, heldFrames, send(sized));
     }
   }
 
@@ -230,16 +231,16 @@ final class EncryptedContentWriter implements ContentWriter {
   /// Digests the bytes written since the last step, but only in a buffer that won't be replaced by
   /// a larger one.
   private void digestAhead(byte[] target) {
-    if (early != null) {
-      ChunkFill fill = early.sized().fill();
-      int ready = Math.min(filled / Limits.FRAME_BYTES, fill.frames() - 1);
-      if (ready * Limits.FRAME_BYTES > digested) {
+    if (earlyChunk != null) {
+      ChunkFill fill = earlyChunk.sized().fill();
+      int ready = Math.min(filledBytes / Limits.FRAME_BYTES, fill.frames() - 1);
+      if (ready * Limits.FRAME_BYTES > digestedBytes) {
         digest(target, ready * Limits.FRAME_BYTES, () -> fill.grewTo(ready));
       }
     } else if (md5 != null
-        && filled - digested >= DIGEST_STEP_BYTES
+        && filledBytes - digestedBytes >= DIGEST_STEP_BYTES
         && target.length == Size.LARGE.bytes()) {
-      digest(target, filled, () -> {});
+      digest(target, filledBytes, () -> {});
     }
   }
 
@@ -248,43 +249,48 @@ final class EncryptedContentWriter implements ContentWriter {
     if (md5 == null) {
       after.run();
     } else {
-      md5.add(target, digested, to, after);
+      md5.add(target, digestedBytes, to, after);
     }
-    digested = to;
+    digestedBytes = to;
   }
 
   private void dispatch(byte[] full, boolean lastExtent, boolean lastPiece) {
-    var position = new ChunkPosition(dispatched, sentBytes, filled, lastExtent, lastPiece);
-    ChunkSender.SizedChunk sized = early == null ? sized(full, position, false) : early.sized();
+    var position =
+        new ChunkPosition(dispatchedChunks, sentBytes, filledBytes, lastExtent, lastPiece);
+    ChunkSender.SizedChunk sized =
+        earlyChunk == null ? sized(full, position, false) : earlyChunk.sized();
     Check.that(position.equals(sized.position()), "%s was promised", sized.position());
-    if (early == null && dispatched == 0 && digested == 0 && filled <= DIGEST_STEP_BYTES) {
+    if (earlyChunk == null
+        && dispatchedChunks == 0
+        && digestedBytes == 0
+        && filledBytes <= DIGEST_STEP_BYTES) {
       // Digest a small first chunk on this thread. It isn't worth a handoff to the MD5 thread, and
       // the sender then needn't wait.
       if (md5 != null) {
-        md5.update(full, 0, filled);
+        md5.update(full, 0, filledBytes);
       }
       sized.fill().grewTo(sized.fill().frames());
       send(sized).run();
     } else {
-      Runnable release = early == null ? send(sized) : endEarly(early);
+      Runnable release = earlyChunk == null ? send(sized) : endEarly(earlyChunk);
       digest(
           full,
-          filled,
+          filledBytes,
           () -> {
             release.run();
             sized.fill().grewTo(sized.fill().frames());
           });
     }
     buffer = null;
-    dispatched++;
-    sentBytes += filled;
-    filled = 0;
-    digested = 0;
+    dispatchedChunks++;
+    sentBytes += filledBytes;
+    filledBytes = 0;
+    digestedBytes = 0;
   }
 
   private Runnable endEarly(EarlyChunk chunk) {
     parts.earlyFrames().release(chunk.heldFrames());
-    early = null;
+    earlyChunk = null;
     return chunk.release();
   }
 
@@ -293,7 +299,10 @@ final class EncryptedContentWriter implements ContentWriter {
     Check.that(!ended, "second end of %d bytes", sentBytes);
     try {
       byte[] held = buffer;
-      if (held != null && allowInline && dispatched == 0 && filled <= Limits.INLINE_BYTES) {
+      if (held != null
+          && allowInline
+          && dispatchedChunks == 0
+          && filledBytes <= Limits.INLINE_BYTES) {
         return inline(held);
       }
       if (held != null) {
@@ -313,7 +322,7 @@ final class EncryptedContentWriter implements ContentWriter {
   }
 
   private Written inline(byte[] held) {
-    int size = filled;
+    int size = filledBytes;
     if (md5 != null) {
       md5.update(held, 0, size);
     }
@@ -345,13 +354,13 @@ final class EncryptedContentWriter implements ContentWriter {
     buffer = null;
     if (held != null && md5 != null) {
       // Wait until the MD5 thread has finished reading the buffer.
-      FutureTask<Boolean> passed = new FutureTask<>(() -> true);
-      md5.add(held, filled, filled, passed);
-      UninterruptibleWaits.forEnd(passed);
+      FutureTask<Boolean> md5Finished = new FutureTask<>(() -> true);
+      md5.add(held, filledBytes, filledBytes, md5Finished);
+      UninterruptibleWaits.forEnd(md5Finished);
     }
-    if (early != null) {
-      early.sized().fill().abandon();
-      endEarly(early).run();
+    if (earlyChunk != null) {
+      earlyChunk.sized().fill().abandon();
+      endEarly(earlyChunk).run();
     } else if (held != null) {
       parts.pool().release(held);
     }

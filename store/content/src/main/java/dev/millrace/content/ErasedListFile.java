@@ -42,8 +42,9 @@ public record ErasedListFile(Catalog catalog, ContentStore content, IdSource ids
 
   /// Rewrites the file if the catalog's list has entries that haven't been copied to it yet.
   public void update() {
-    Optional<StoredRecord> due = catalog.query(new CatalogQuery.GetRecord(ErasedList.UNCOPIED, ""));
-    if (due.isEmpty()) {
+    Optional<StoredRecord> uncopiedFlag =
+        catalog.query(new CatalogQuery.GetRecord(ErasedList.UNCOPIED, ""));
+    if (uncopiedFlag.isEmpty()) {
       return;
     }
     // List the old versions first. Only those that existed before the list is read are sure to
@@ -51,11 +52,13 @@ public record ErasedListFile(Catalog catalog, ContentStore content, IdSource ids
     List<Listed> replaced = versions();
     write(ErasedList.read(catalog));
     replaced.forEach(old ->
-        unlessOvertaken(
+        executeIgnoringRace(
             new CatalogCommand.DestroyVersion(BucketName.CATALOG, old.key(), old.version())));
-    unlessOvertaken(
+    executeIgnoringRace(
         new CatalogCommand.ChangeRecords(
-            List.of(RecordChange.delete(ErasedList.UNCOPIED, "").expecting(due.get().revision()))));
+            List.of(
+                RecordChange.delete(ErasedList.UNCOPIED, "")
+                    .expecting(uncopiedFlag.get().revision()))));
   }
 
   private void write(ErasedList list) {
@@ -93,7 +96,7 @@ public record ErasedListFile(Catalog catalog, ContentStore content, IdSource ids
   }
 
   /// Executes a command, and ignores the failure if a concurrent update has got there first.
-  private void unlessOvertaken(CatalogCommand<?> command) {
+  private void executeIgnoringRace(CatalogCommand<?> command) {
     Failures.tolerating(
         Set.of(ErrorCode.NO_SUCH_VERSION, ErrorCode.PRECONDITION_FAILED),
         () -> catalog.execute(command));

@@ -92,16 +92,16 @@ public final class GatewayPlans implements Plans {
   }
 
   @Override
-  public Plans.Opened open(ObjectRef ref, ByteRange range, long leastBytes) {
+  public Plans.Opened open(ObjectRef ref, ByteRange range, long minDirectBytes) {
     LocatedVersion located = files.locate(ref);
     StoredVersion version = LocalFiles.requireStored(ref, located.version());
     if (!nodes.alwaysTls()
-        && range.resolve(version.sizeBytes()).length() >= leastBytes
+        && range.resolve(version.sizeBytes()).length() >= minDirectBytes
         && version.stored().content() instanceof Content.Chunked chunked
         && fitsAPlan(chunked.manifest(), located.volumes())) {
       try {
         Plans.ReadPlan plan = plan(version, chunked.manifest().extents(), located.volumes());
-        files.noteRead(version, range);
+        files.countIfFullDownload(version, range);
         return new Plans.Opened.Planned(plan);
       } catch (MillraceException e) {
         // No new tokens are issued without a leader, but this gateway may already have the tokens
@@ -118,7 +118,7 @@ public final class GatewayPlans implements Plans {
     return manifest.extents().size() <= MAX_EXTENTS
         && volumes.stream().noneMatch(Volume::striped)
         && volumes.stream().mapToInt(volume -> volume.members().size()).sum()
-            <= PlannedNodes.KEPT_GRANTS;
+            <= PlannedNodes.MAX_GRANTS;
   }
 
   private Plans.ReadPlan plan(StoredVersion version, List<Extent> extents, List<Volume> located) {
@@ -160,7 +160,11 @@ public final class GatewayPlans implements Plans {
       if (address != null) {
         passes.add(
             new Plans.Pass(
-                member, address, isSilent(member), grants.get(i).token(), grants.get(i).proof()));
+                member,
+                address,
+                isUnresponsive(member),
+                grants.get(i).token(),
+                grants.get(i).proof()));
       } else if (access.operation() == Access.Operation.WRITE) {
         throw new MillraceException(
             ErrorCode.UNAVAILABLE,
@@ -170,8 +174,8 @@ public final class GatewayPlans implements Plans {
     return new Plans.Holders(volume.id(), volume.epoch(), passes);
   }
 
-  private boolean isSilent(NodeId node) {
-    return nodes.reach(node) == StorageNodes.Reachability.SILENT;
+  private boolean isUnresponsive(NodeId node) {
+    return nodes.reachability(node) == StorageNodes.Reachability.SILENT;
   }
 
   @Override
@@ -185,7 +189,7 @@ public final class GatewayPlans implements Plans {
         id,
         store.reveal(writeSpec.dataKey()),
         nodes.addresses().entrySet().stream()
-            .filter(node -> !isSilent(node.getKey()))
+            .filter(node -> !isUnresponsive(node.getKey()))
             .map(Map.Entry::getValue)
             .limit(NODES_TO_CHECK)
             .toList());

@@ -34,7 +34,7 @@ final class HedgedRead {
   private final ChunkReads.ReadRequest request;
   private final long timeoutNanos;
   private final Clock clock = Clock.system();
-  private final Deque<NodeId> waiting = new ArrayDeque<>();
+  private final Deque<NodeId> untriedMembers = new ArrayDeque<>();
   private final List<Attempt> running = new ArrayList<>();
   private final BlockingQueue<Attempt> ended =
       new LinkedBlockingQueue<>(); // holds at most one attempt per member
@@ -62,16 +62,16 @@ final class HedgedRead {
   /// Tries a caching node before the volume's members, unless that node has failed recently.
   void prefer(NodeId cache) {
     if (!replicaSelector.isUnreliable(cache, clock.nanoTime())) {
-      waiting.addFirst(cache);
+      untriedMembers.addFirst(cache);
     }
   }
 
   /// Tries the members that haven't failed yet. Returns false if none of them delivers a good copy.
-  boolean from(Volume volume) {
-    waiting.addAll(replicaSelector.order(volume.members(), clock.nanoTime()));
-    failures.forEach(failure -> waiting.remove(failure.member()));
+  boolean readFrom(Volume volume) {
+    untriedMembers.addAll(replicaSelector.order(volume.members(), clock.nanoTime()));
+    failures.forEach(failure -> untriedMembers.remove(failure.member()));
     try {
-      while (!waiting.isEmpty() || !running.isEmpty()) {
+      while (!untriedMembers.isEmpty() || !running.isEmpty()) {
         if (running.isEmpty()) {
           start(volume, request.encrypted(), false);
         }
@@ -87,11 +87,12 @@ final class HedgedRead {
     }
   }
 
-  private void start(Volume volume, byte[] buffer, boolean borrowed) {
-    Attempt attempt = new Attempt(waiting.removeFirst(), volume.epoch(), buffer, borrowed);
+  private void start(Volume volume, byte[] buffer, boolean bufferIsFromPool) {
+    Attempt attempt =
+        new Attempt(untriedMembers.removeFirst(), volume.epoch(), buffer, bufferIsFromPool);
     running.add(attempt);
     replicaSelector.recordStart(attempt.member);
-    if (nodes.reach(attempt.member) == Reachability.SELF) {
+    if (nodes.reachability(attempt.member) == Reachability.SELF) {
       attempt.run();
     } else {
       attempt.thread = Thread.ofVirtual().name("millrace-read").start(attempt);
@@ -102,7 +103,7 @@ final class HedgedRead {
   private Attempt awaitEnd(Volume volume) throws InterruptedException {
     Attempt done = ended.poll();
     long leastNanos = 0;
-    while (done == null && !waiting.isEmpty()) {
+    while (done == null && !untriedMembers.isEmpty()) {
       Attempt newest = running.getLast();
       done =
           ended.poll(
@@ -132,7 +133,7 @@ final class HedgedRead {
         return false;
       }
       cancelRunning();
-      if (done.borrowed) {
+      if (done.bufferIsFromPool) {
         System.arraycopy(done.buffer, 0, request.encrypted(), 0, done.length);
       }
     } finally {
@@ -165,7 +166,7 @@ final class HedgedRead {
         attempt.member,
         reason.code(),
         reason.getMessage());
-    request.tally().replaced();
+    request.tally().recordRetry();
     failures.add(new MemberFailure(attempt.member, attempt.thread != null, reason));
   }
 
@@ -179,7 +180,7 @@ final class HedgedRead {
         Waits.uninterrupted(thread::join);
       }
       loser.release();
-      waiting.addLast(loser.member);
+      untriedMembers.addLast(loser.member);
     }
     running.clear();
     ended.clear();
@@ -190,17 +191,17 @@ final class HedgedRead {
     private final NodeId member;
     private final ChunkContext context;
     private final byte[] buffer;
-    private final boolean borrowed;
+    private final boolean bufferIsFromPool;
     private final long beganNanos = clock.nanoTime();
     private @Nullable Thread thread;
     private @Nullable Throwable failure;
     private int length;
 
-    Attempt(NodeId member, long epoch, byte[] buffer, boolean borrowed) {
+    Attempt(NodeId member, long epoch, byte[] buffer, boolean bufferIsFromPool) {
       this.member = member;
       this.context = nodes.context(member, epoch, timeoutNanos);
       this.buffer = buffer;
-      this.borrowed = borrowed;
+      this.bufferIsFromPool = bufferIsFromPool;
     }
 
     @Override
@@ -221,7 +222,7 @@ final class HedgedRead {
     }
 
     void release() {
-      if (borrowed) {
+      if (bufferIsFromPool) {
         pool.release(buffer);
       }
     }

@@ -68,8 +68,8 @@ final class InFlightChunks {
 
   /// Sends a chunk as it becomes ready. Call [#begin] first.
   ///
-  /// @param done runs when the buffer is no longer used
-  void send(ChunkSender.SizedChunk sized, Runnable done) {
+  /// @param releaseBuffer runs when the buffer is no longer used
+  void send(ChunkSender.SizedChunk sized, Runnable releaseBuffer) {
     int index;
     lock.lock();
     try {
@@ -94,9 +94,10 @@ final class InFlightChunks {
                 new MillraceException(
                     ErrorCode.BUG, "chunk: could not be sent (" + e + "): report it", e);
           } finally {
-            done.run();
+            releaseBuffer.run();
             // Report even an Error, or the writer would wait forever.
-            arrived(index, extent, extent == null && fault == null ? died() : fault);
+            recordOutcome(
+                index, extent, extent == null && fault == null ? senderDiedError() : fault);
           }
         });
   }
@@ -105,11 +106,12 @@ final class InFlightChunks {
     return new MillraceException(ErrorCode.CANCELLED, "write: it was abandoned: start a new write");
   }
 
-  private static MillraceException died() {
+  private static MillraceException senderDiedError() {
     return new MillraceException(ErrorCode.BUG, "chunk: the thread that sent it died: see the log");
   }
 
-  private void arrived(int index, @Nullable Extent extent, @Nullable MillraceException fault) {
+  private void recordOutcome(
+      int index, @Nullable Extent extent, @Nullable MillraceException fault) {
     lock.lock();
     try {
       extents.set(index, extent);

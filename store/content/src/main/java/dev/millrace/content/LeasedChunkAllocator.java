@@ -68,7 +68,7 @@ final class LeasedChunkAllocator implements ChunkAllocator {
 
   /// The index of the 64 MiB section of the file for which the current lease was obtained.
   @GuardedBy("this")
-  private long run;
+  private long leasedSection;
 
   /// The error with which a lease was refused. Later chunks fail with it at once instead of waiting
   /// for the same response.
@@ -118,28 +118,29 @@ final class LeasedChunkAllocator implements ChunkAllocator {
   }
 
   private synchronized VolumeLease lease(ChunkPosition position, Set<NodeId> avoid) {
-    long wantedRun = position.offset() / Limits.RUN_BYTES;
+    long section = position.offset() / Limits.RUN_BYTES;
     if (refusal != null) {
       throw refusal;
     }
-    if (lease == null || wantedRun > run || !goesOn(lease, avoid)) {
+    if (lease == null || section > leasedSection || !canKeepLease(lease, avoid)) {
       try {
         lease = newLease(position, avoid);
       } catch (MillraceException e) {
         refusal = e;
         throw e;
       }
-      run = Math.max(run, wantedRun);
+      leasedSection = Math.max(leasedSection, section);
     }
     return lease;
   }
 
-  private boolean goesOn(VolumeLease held, Set<NodeId> avoid) {
+  private boolean canKeepLease(VolumeLease held, Set<NodeId> avoid) {
     return !parts.nodes().allHere(held.volume())
         && Clock.system().nanoTime() - held.untilNanos() < 0
         && held.volume().members().stream()
             .noneMatch(member ->
-                avoid.contains(member) || parts.nodes().reach(member) == Reachability.SILENT);
+                avoid.contains(member)
+                    || parts.nodes().reachability(member) == Reachability.SILENT);
   }
 
   @GuardedBy("this")

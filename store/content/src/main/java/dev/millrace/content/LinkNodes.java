@@ -45,7 +45,7 @@ public final class LinkNodes implements StorageNodes, Grants, VolumeRows, AutoCl
   private static final int CONNECTS_AT_A_TIME = 64;
 
   /// A refusal this soon after a renewal is assumed to concern a pass from before the renewal.
-  private static final long FRESH_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final long RENEWAL_GRACE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private record Scope(NodeId node, ChunkId chunk) {}
 
@@ -53,16 +53,16 @@ public final class LinkNodes implements StorageNodes, Grants, VolumeRows, AutoCl
   private final Map<VolumeId, Volume> rows = new HashMap<>();
   private final Map<ChunkId, Bytes> keys = new HashMap<>();
   private final CachedParts parts = new CachedParts();
-  private final Supplier<LinkPlan> renewal;
+  private final Supplier<LinkPlan> fetchNewPlan;
 
   @GuardedBy("this")
   private final Map<Scope, Plans.Pass> passes;
 
   private volatile long freshUntilNanos = Clock.system().nanoTime();
-  private volatile boolean stale;
+  private volatile boolean needsRenewal;
 
-  private LinkNodes(LinkPlan plan, Supplier<LinkPlan> renewal) {
-    this.renewal = renewal;
+  private LinkNodes(LinkPlan plan, Supplier<LinkPlan> fetchNewPlan) {
+    this.fetchNewPlan = fetchNewPlan;
     this.passes = passesOf(plan);
     Map<NodeId, Endpoint> addresses = new HashMap<>();
     passes.values().forEach(pass -> addresses.put(pass.node(), pass.address()));
@@ -71,13 +71,14 @@ public final class LinkNodes implements StorageNodes, Grants, VolumeRows, AutoCl
             Gatherers.mapConcurrent(
                 CONNECTS_AT_A_TIME,
                 node ->
-                    Optional.of(node).filter(it -> PlannedNodes.allListen(List.of(it.getValue())))))
+                    Optional.of(node)
+                        .filter(it -> PlannedNodes.allAcceptConnections(List.of(it.getValue())))))
         .flatMap(Optional::stream)
         .forEach(node ->
             services.put(
                 node.getKey(),
                 new RemoteChunks(node.getKey(), node.getValue(), this, Optional.empty(), false)));
-    plan.chunks().forEach(this::learn);
+    plan.chunks().forEach(this::registerChunk);
   }
 
   private static Map<Scope, Plans.Pass> passesOf(LinkPlan plan) {
@@ -90,7 +91,7 @@ public final class LinkNodes implements StorageNodes, Grants, VolumeRows, AutoCl
     return passes;
   }
 
-  private void learn(LinkPlan.Chunk chunk) {
+  private void registerChunk(LinkPlan.Chunk chunk) {
     ChunkId id = chunk.extent().chunk();
     keys.put(id, chunk.key());
     List<NodeId> members =
@@ -108,8 +109,8 @@ public final class LinkNodes implements StorageNodes, Grants, VolumeRows, AutoCl
 
   /// Reads from the nodes of a plan. Implements [LinkPlan.Reader#read].
   public static ReadStats read(
-      LinkPlan plan, Supplier<LinkPlan> renewal, long from, OutputStream sink) {
-    try (LinkNodes nodes = new LinkNodes(plan, renewal)) {
+      LinkPlan plan, Supplier<LinkPlan> fetchNewPlan, long from, OutputStream sink) {
+    try (LinkNodes nodes = new LinkNodes(plan, fetchNewPlan)) {
       return nodes.services.isEmpty() ? ReadStats.NONE : nodes.transfer(plan, from, sink);
     }
   }
@@ -146,14 +147,14 @@ public final class LinkNodes implements StorageNodes, Grants, VolumeRows, AutoCl
   }
 
   @Override
-  public StorageNodes.Reachability reach(NodeId node) {
+  public StorageNodes.Reachability reachability(NodeId node) {
     return StorageNodes.Reachability.NETWORK;
   }
 
   @Override
   public synchronized Grant grant(
       NodeId node, Access.Operation operation, ChunkId chunk, long epoch) {
-    if (stale) {
+    if (needsRenewal) {
       renew();
     }
     return Optional.ofNullable(passes.get(new Scope(node, chunk)))
@@ -164,7 +165,7 @@ public final class LinkNodes implements StorageNodes, Grants, VolumeRows, AutoCl
   @Override
   public void refused(NodeId node, Access.Operation operation, ChunkId chunk, long epoch) {
     if (Clock.system().nanoTime() - freshUntilNanos >= 0) {
-      stale = true;
+      needsRenewal = true;
     }
   }
 
@@ -174,7 +175,7 @@ public final class LinkNodes implements StorageNodes, Grants, VolumeRows, AutoCl
   private void renew() {
     passes.clear();
     try {
-      passes.putAll(passesOf(renewal.get()));
+      passes.putAll(passesOf(fetchNewPlan.get()));
     } catch (MillraceException e) {
       if (Thread.currentThread().isInterrupted()) {
         throw e; // A hedge won. The next request will renew.
@@ -182,8 +183,8 @@ public final class LinkNodes implements StorageNodes, Grants, VolumeRows, AutoCl
       // Without passes, the direct read stops. The gateway then sends the bytes or reports the
       // error.
     }
-    freshUntilNanos = Clock.system().nanoTime() + FRESH_NANOS;
-    stale = false;
+    freshUntilNanos = Clock.system().nanoTime() + RENEWAL_GRACE_NANOS;
+    needsRenewal = false;
   }
 
   private static MillraceException unreached(NodeId node) {

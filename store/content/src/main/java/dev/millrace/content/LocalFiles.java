@@ -64,16 +64,17 @@ public final class LocalFiles implements Files {
   private final IdSource ids;
   private final VersionCopies copies;
   private final VersionCommits commits;
-  private final Consumer<ObjectInfo> downloads;
+  private final Consumer<ObjectInfo> onFullDownload;
 
-  /// @param downloads is notified of each read of [ByteRange#whole], before its first byte is sent
+  /// @param onFullDownload is notified of each read of [ByteRange#whole], before its first byte is
+  ///   sent
   public LocalFiles(
       Catalog catalog,
       ContentStore content,
       VolumeLeases leases,
       IdSource ids,
-      Consumer<ObjectInfo> downloads) {
-    this.downloads = downloads;
+      Consumer<ObjectInfo> onFullDownload) {
+    this.onFullDownload = onFullDownload;
     this.catalog = catalog;
     this.content = content;
     this.leases = leases;
@@ -85,7 +86,7 @@ public final class LocalFiles implements Files {
   @Override
   public Bucket createBucket(BucketName name, Optional<StoragePolicy> policy) {
     refuseReserved(name);
-    policy.ifPresent(leases::admit);
+    policy.ifPresent(leases::requireSupported);
     return catalog.execute(
         new CatalogCommand.CreateBucket(name, policy.orElseGet(leases::defaultPolicy)));
   }
@@ -210,7 +211,7 @@ public final class LocalFiles implements Files {
   @Override
   public List<ObjectRef> lost(List<ObjectRef> versions) {
     LostChunks losses = leases.losses();
-    return versions.isEmpty() || !losses.possible()
+    return versions.isEmpty() || !losses.anyMayBeLost()
         ? List.of()
         : versions.stream().filter(ref -> losses.affect(ref, catalog)).toList();
   }
@@ -271,10 +272,10 @@ public final class LocalFiles implements Files {
   }
 
   @Override
-  public OpenObject openChosen(ObjectRef ref, Function<ObjectInfo, ByteRange> choice) {
+  public OpenObject openChosen(ObjectRef ref, Function<ObjectInfo, ByteRange> rangeSelector) {
     LocatedVersion located = locate(ref);
     StoredVersion version = requireStored(ref, located.version());
-    return open(version, located.volumes(), choice.apply(ObjectInfo.of(version)));
+    return open(version, located.volumes(), rangeSelector.apply(ObjectInfo.of(version)));
   }
 
   @Override
@@ -315,7 +316,7 @@ public final class LocalFiles implements Files {
         ObjectInfo.of(version),
         range.resolve(version.sizeBytes()),
         following(version, content.open(version.stored(), volumes)),
-        () -> noteRead(version, range),
+        () -> countIfFullDownload(version, range),
         () -> content.retain(version));
   }
 
@@ -323,9 +324,9 @@ public final class LocalFiles implements Files {
     return new RewriteAwareReader(catalog, content, version, first);
   }
 
-  void noteRead(StoredVersion version, ByteRange range) {
+  void countIfFullDownload(StoredVersion version, ByteRange range) {
     if (range instanceof ByteRange.From from && from.first() == 0) {
-      downloads.accept(ObjectInfo.of(version));
+      onFullDownload.accept(ObjectInfo.of(version));
     }
   }
 

@@ -83,17 +83,18 @@ record LocalObjects(
   public ObjectInfo put(NewObject object, Body body, ObjectCondition condition) {
     QuotaCheck.requireRoom(catalog, object.bucket(), object.key(), body.lengthBytes());
     VersionId id = newId();
-    Stored empty = describe(object);
+    Stored description = describe(object);
     var writeSpec =
-        new VersionWriteSpec(object.bucket(), object.key(), id, empty.key(), 0, true, true, false);
+        new VersionWriteSpec(
+            object.bucket(), object.key(), id, description.key(), 0, true, true, false);
     return ObjectInfo.of(
         store(
             writeSpec,
-            empty,
+            description,
             body,
             object.customerKey(),
             stored -> {
-              CopySources.note(catalog, id, stored, CopySources.of(catalog, body));
+              CopySources.recordSources(catalog, id, stored, CopySources.of(catalog, body));
               return new ObjectCommand.Put(
                   object.bucket(), object.key(), id, stored, condition, Optional.empty(), false);
             }));
@@ -120,11 +121,11 @@ record LocalObjects(
   /// Writes a body to storage, and commits it as a new version. If the commit is refused, the
   /// chunks are freed.
   ///
-  /// @param empty the version's metadata and details, from `describe`
+  /// @param description the version's metadata and details, from `describe`
   /// @param commit builds the catalog command that commits the version
   StoredVersion store(
       VersionWriteSpec writeSpec,
-      Stored empty,
+      Stored description,
       Body body,
       Optional<Bytes> customerKey,
       Function<Stored, CatalogCommand<StoredVersion>> commit) {
@@ -146,10 +147,10 @@ record LocalObjects(
                     customerKey.map(key -> customerKeyEtag(md5, key)).orElse(md5),
                     written.content(),
                     writeSpec.dataKey(),
-                    empty.metadata(),
+                    description.metadata(),
                     Optional.empty(),
                     FileAttributes.NONE,
-                    empty.details().withContent(body.checksum().get(), List.of()))));
+                    description.details().withContent(body.checksum().get(), List.of()))));
   }
 
   /// Derives the ETag for content with a customer-provided key. Listings show the ETag, and a plain
@@ -200,7 +201,7 @@ record LocalObjects(
             ObjectInfo.of(version),
             range.resolve(version.sizeBytes()),
             reader(version, customerKey),
-            () -> files.noteRead(version, range),
+            () -> files.countIfFullDownload(version, range),
             () -> {});
       }
 

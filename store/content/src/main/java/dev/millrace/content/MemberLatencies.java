@@ -17,9 +17,9 @@ final class MemberLatencies {
   /// A node's timeout is raised to this multiple of its longest recent silence, if that exceeds the
   /// caller's timeout. For example, a node that recently stalled for 4 seconds gets 12. A cluster
   /// with busy disks therefore slows down instead of failing.
-  private static final int SLOWDOWN = 3;
+  private static final int TIMEOUT_FACTOR = 3;
 
-  private static final Duration RECENT = Duration.ofSeconds(30);
+  private static final Duration SILENCE_MEMORY = Duration.ofSeconds(30);
   private static final long LONGEST_TIMEOUT_NANOS = TimeUnit.MINUTES.toNanos(1);
 
   /// A member is slow if it takes this many times as long as another member for the same chunk, and
@@ -37,7 +37,7 @@ final class MemberLatencies {
 
   /// Returns how long a call to the member may go without progress.
   long timeoutNanos(long nowNanos, NodeId member, long leastNanos) {
-    long observedNanos = SLOWDOWN * silences(nowNanos, member).nanos(nowNanos);
+    long observedNanos = TIMEOUT_FACTOR * silences(nowNanos, member).nanos(nowNanos);
     return Math.max(leastNanos, Math.min(observedNanos, LONGEST_TIMEOUT_NANOS));
   }
 
@@ -47,20 +47,20 @@ final class MemberLatencies {
   }
 
   private RecentMaximum silences(long nowNanos, NodeId member) {
-    return silences.computeIfAbsent(member, _ -> new RecentMaximum(RECENT, nowNanos));
+    return silences.computeIfAbsent(member, _ -> new RecentMaximum(SILENCE_MEMORY, nowNanos));
   }
 
   /// Compares the times that the members took to store one chunk, and marks the slow ones.
   ///
   /// @param chained whether each member received the chunk from its predecessor, and so couldn't
   ///   finish before it
-  void compare(long nowNanos, List<Map.Entry<NodeId, Long>> tookNanos, boolean chained) {
-    long otherNanos = tookNanos.stream().mapToLong(Map.Entry::getValue).min().orElse(0);
+  void markSlowMembers(long nowNanos, List<Map.Entry<NodeId, Long>> tookNanos, boolean chained) {
+    long baselineNanos = tookNanos.stream().mapToLong(Map.Entry::getValue).min().orElse(0);
     for (Map.Entry<NodeId, Long> took : tookNanos) {
-      if (took.getValue() >= Math.max(SLOW_NANOS, SLOW_FACTOR * otherNanos)) {
+      if (took.getValue() >= Math.max(SLOW_NANOS, SLOW_FACTOR * baselineNanos)) {
         slowSinceNanos.put(took.getKey(), nowNanos);
       }
-      otherNanos = chained ? took.getValue() : otherNanos;
+      baselineNanos = chained ? took.getValue() : baselineNanos;
     }
   }
 

@@ -57,7 +57,7 @@ public final class MultipartRows {
 
   /// The number of concurrent catalog calls, which lets them share a Raft log write or a round
   /// trip.
-  private static final int AT_ONCE = 64;
+  private static final int CONCURRENT_CALLS = 64;
 
   private final Catalog catalog;
 
@@ -80,7 +80,7 @@ public final class MultipartRows {
             new CatalogCommand.CommitVersion(
                 BucketName.UPLOADS,
                 partKey(id, 0),
-                id(id),
+                headId(id),
                 head.with(ObjectDetails.NONE),
                 new Precondition.None()));
     if (!Failures.tolerating(ErrorCode.NO_SUCH_BUCKET, () -> catalog.execute(begin))) {
@@ -93,24 +93,24 @@ public final class MultipartRows {
 
   /// Derives the version id of an upload's head. The upload's own id is reserved for the completed
   /// version.
-  private static VersionId id(VersionId upload) {
+  private static VersionId headId(VersionId upload) {
     return new VersionId(new Id128(upload.value().high(), ~upload.value().low()));
   }
 
   /// Returns an unfinished upload, or fails with NO_SUCH_RECORD.
   Upload find(long bucketId, ObjectKey key, VersionId id) {
     StoredRecord record = record(bucketId, key, id);
-    Stored head = part(id, 0).orElseThrow(MultipartRows::ended).stored();
+    Stored head = part(id, 0).orElseThrow(MultipartRows::uploadEndedError).stored();
     return new Upload(bucketId, key, id, head.with(RowCodec.details(record.value().toArray())));
   }
 
   private StoredRecord record(long bucketId, ObjectKey key, VersionId id) {
     return catalog
         .query(new CatalogQuery.GetRecord(KIND, recordKey(bucketId, key.value(), id)))
-        .orElseThrow(MultipartRows::ended);
+        .orElseThrow(MultipartRows::uploadEndedError);
   }
 
-  static MillraceException ended() {
+  static MillraceException uploadEndedError() {
     return new MillraceException(
         ErrorCode.NO_SUCH_RECORD, "upload: it is unknown or has ended: start a new one");
   }
@@ -120,7 +120,7 @@ public final class MultipartRows {
     return new CatalogCommand.IfCurrent<>(
         BucketName.UPLOADS,
         partKey(upload, 0),
-        Optional.of(id(upload)),
+        Optional.of(headId(upload)),
         new CatalogCommand.CommitVersion(
             BucketName.UPLOADS, partKey(upload, number), id, part, new Precondition.None()));
   }
@@ -128,7 +128,7 @@ public final class MultipartRows {
   /// Returns the parts with these numbers, in the same order, omitting those that don't exist.
   List<StoredVersion> parts(VersionId upload, List<Integer> numbers) {
     return numbers.stream()
-        .gather(Gatherers.mapConcurrent(AT_ONCE, number -> part(upload, number)))
+        .gather(Gatherers.mapConcurrent(CONCURRENT_CALLS, number -> part(upload, number)))
         .flatMap(Optional::stream)
         .toList();
   }
@@ -243,7 +243,7 @@ public final class MultipartRows {
                 page.entries().stream()
                     .gather(
                         Gatherers.mapConcurrent(
-                            AT_ONCE,
+                            CONCURRENT_CALLS,
                             part ->
                                 catalog.execute(
                                     new CatalogCommand.DestroyVersion(

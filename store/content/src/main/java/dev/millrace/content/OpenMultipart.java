@@ -34,7 +34,7 @@ record OpenMultipart(
     implements MultipartUpload {
   /// The maximum number of the key's characters that are used in a part's recovery name, which
   /// leaves space for the suffix.
-  private static final int NAME_CHARS = 240;
+  private static final int MAX_NAME_CHARS = 240;
 
   @Override
   public VersionId id() {
@@ -67,7 +67,7 @@ record OpenMultipart(
               customerKey,
               stored -> rows.commit(id(), number, id, stored)));
     } catch (MillraceException e) {
-      throw e.code() == ErrorCode.INPUT_CHANGED ? MultipartRows.ended() : e;
+      throw e.code() == ErrorCode.INPUT_CHANGED ? MultipartRows.uploadEndedError() : e;
     }
   }
 
@@ -77,7 +77,8 @@ record OpenMultipart(
   /// which avoids recovering a truncated file.
   private ObjectKey recoveryName(int number) {
     String key = upload.key().value();
-    int end = key.offsetByCodePoints(0, Math.min(NAME_CHARS, key.codePointCount(0, key.length())));
+    int end =
+        key.offsetByCodePoints(0, Math.min(MAX_NAME_CHARS, key.codePointCount(0, key.length())));
     return new ObjectKey(
         String.format(Locale.ROOT, "%s.parts/%s/%05d", key.substring(0, end), id(), number));
   }
@@ -101,10 +102,10 @@ record OpenMultipart(
 
   @Override
   public ObjectInfo complete(
-      List<Integer> numbers, Function<List<Part>, Whole> check, ObjectCondition condition) {
+      List<Integer> numbers, Function<List<Part>, Whole> validateParts, ObjectCondition condition) {
     List<StoredVersion> found = rows.parts(id(), numbers);
     List<Part> parts = found.stream().map(OpenMultipart::part).toList();
-    Whole whole = check.apply(parts);
+    Whole whole = validateParts.apply(parts);
     Check.that(parts.size() == numbers.size(), "%d parts of %d", parts.size(), numbers.size());
     Manifest all = Manifest.concatenation(found.stream().map(OpenMultipart::manifest).toList());
     List<ObjectDetails.Part> sizes =
@@ -129,7 +130,7 @@ record OpenMultipart(
             Optional.empty(),
             FileAttributes.NONE,
             details().withContent(whole.checksum(), sizes));
-    CopySources.note(
+    CopySources.recordSources(
         objects.catalog(),
         id(),
         stored,
@@ -144,7 +145,7 @@ record OpenMultipart(
     if (part.stored().content() instanceof Content.Chunked(Manifest manifest)) {
       return manifest;
     }
-    throw MultipartRows.ended(); // An administrator has overwritten the part.
+    throw MultipartRows.uploadEndedError(); // An administrator has overwritten the part.
   }
 
   @Override

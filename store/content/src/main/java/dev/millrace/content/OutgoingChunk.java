@@ -57,7 +57,7 @@ final class OutgoingChunk {
   /// Waits for all frames, and returns the fully encrypted chunk.
   ///
   /// @throws dev.millrace.base.MillraceException CANCELLED if the writer abandons the chunk
-  EncryptedChunk whole() {
+  EncryptedChunk awaitWhole() {
     fill.await(fill.frames());
     encrypt(fill.frames());
     return chunk;
@@ -91,15 +91,15 @@ final class OutgoingChunk {
 
   /// The data that one member receives: either a full copy of the chunk or one shard.
   abstract static class Part implements ChunkFeed {
-    final OutgoingChunk of;
+    final OutgoingChunk source;
 
-    Part(OutgoingChunk of) {
-      this.of = of;
+    Part(OutgoingChunk source) {
+      this.source = source;
     }
 
     /// Returns how many of the chunk's frames must be ready before the given frame of this part can
     /// be sent.
-    abstract int needs(int frame);
+    abstract int chunkFramesNeeded(int frame);
 
     /// Waits for the whole chunk, and passes this part of it to `consumer`. The part is valid only
     /// during that call.
@@ -107,24 +107,24 @@ final class OutgoingChunk {
 
     /// Waits until this part's first frame is ready, however slowly the writer's input arrives.
     final void awaitBeginning() {
-      of.fill.await(Math.min(of.fill.frames(), needs(0)));
+      source.fill.await(Math.min(source.fill.frames(), chunkFramesNeeded(0)));
     }
 
     @Override
     public final boolean await(int frame, Duration atMost) {
-      int all = of.fill.frames();
+      int all = source.fill.frames();
       boolean inside = frame < EncryptedChunk.frameCount(plainBytes());
-      return of.fill.await(inside ? Math.min(all, needs(frame)) : all, atMost);
+      return source.fill.await(inside ? Math.min(all, chunkFramesNeeded(frame)) : all, atMost);
     }
 
     @Override
     public final boolean isComplete() {
-      return of.fill.isComplete();
+      return source.fill.isComplete();
     }
 
     @Override
     public final boolean isStalled() {
-      return of.fill.isStalled();
+      return source.fill.isStalled();
     }
   }
 
@@ -134,13 +134,13 @@ final class OutgoingChunk {
     }
 
     @Override
-    int needs(int frame) {
+    int chunkFramesNeeded(int frame) {
       return frame + 1;
     }
 
     @Override
     void lendWhole(Consumer<EncryptedChunk> consumer) {
-      consumer.accept(whole());
+      consumer.accept(awaitWhole());
     }
 
     @Override
@@ -155,7 +155,7 @@ final class OutgoingChunk {
 
     @Override
     public ByteBuffer frame(int frame) {
-      return of.frame(frame);
+      return source.frame(frame);
     }
 
     @Override

@@ -30,7 +30,7 @@ import java.util.concurrent.ConcurrentHashMap;
 final class PlannedNodes implements StorageNodes, Grants, AutoCloseable {
   /// The maximum number of grants kept. A version whose volumes have more replicas than this in
   /// total is read through a gateway.
-  static final int KEPT_GRANTS = 65_536;
+  static final int MAX_GRANTS = 65_536;
 
   private static final int CONNECT_MILLIS = 1000;
 
@@ -39,13 +39,13 @@ final class PlannedNodes implements StorageNodes, Grants, AutoCloseable {
 
   private record Address(NodeId node, Endpoint endpoint) {}
 
-  private final LruMap<Scope, Grant> grants = new LruMap<>(KEPT_GRANTS);
-  private final Map<NodeId, Plans.Pass> newest = new ConcurrentHashMap<>();
+  private final LruMap<Scope, Grant> grants = new LruMap<>(MAX_GRANTS);
+  private final Map<NodeId, Plans.Pass> latestPasses = new ConcurrentHashMap<>();
   private final Map<Address, RemoteChunks> services = new ConcurrentHashMap<>();
 
   /// Whether all of these nodes accept a connection. A firewall may allow a client to reach only
   /// the gateways.
-  static boolean allListen(Collection<Endpoint> nodes) {
+  static boolean allAcceptConnections(Collection<Endpoint> nodes) {
     for (Endpoint node : nodes) {
       try (Socket socket = new Socket()) {
         socket.connect(new InetSocketAddress(node.host(), node.port()), CONNECT_MILLIS);
@@ -60,9 +60,9 @@ final class PlannedNodes implements StorageNodes, Grants, AutoCloseable {
   ///
   /// @param only the one chunk that may be written, or empty if the tokens allow reading all chunks
   /// @return a row for the volume, in which only the id, members and epoch are meaningful
-  Volume learn(Plans.Holders holders, Optional<ChunkId> only) {
+  Volume addPasses(Plans.Holders holders, Optional<ChunkId> only) {
     for (Plans.Pass pass : holders.passes()) {
-      newest.put(pass.node(), pass);
+      latestPasses.put(pass.node(), pass);
       grants.put(
           new Scope(pass.node(), holders.volume(), only), new Grant(pass.token(), pass.proof()));
     }
@@ -82,7 +82,7 @@ final class PlannedNodes implements StorageNodes, Grants, AutoCloseable {
   }
 
   @Override
-  public StorageNodes.Reachability reach(NodeId node) {
+  public StorageNodes.Reachability reachability(NodeId node) {
     return pass(node).silent()
         ? StorageNodes.Reachability.SILENT
         : StorageNodes.Reachability.NETWORK;
@@ -94,7 +94,7 @@ final class PlannedNodes implements StorageNodes, Grants, AutoCloseable {
   }
 
   private Plans.Pass pass(NodeId node) {
-    return Optional.ofNullable(newest.get(node)).orElseThrow(() -> notPlanned(node));
+    return Optional.ofNullable(latestPasses.get(node)).orElseThrow(() -> notPlanned(node));
   }
 
   @Override

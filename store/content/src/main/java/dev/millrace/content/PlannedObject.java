@@ -85,7 +85,7 @@ final class PlannedObject implements OpenObject {
             .map(Plans.Pass::address)
             .distinct()
             .toList();
-    if (!PlannedNodes.allListen(addresses)) {
+    if (!PlannedNodes.allAcceptConnections(addresses)) {
       return;
     }
     try (PlannedNodes nodes = new PlannedNodes()) {

@@ -36,7 +36,7 @@ final class PlannedPut implements ChunkAllocator {
 
   /// Stores the body. Call it only once.
   ObjectInfo run(EncryptedContentWriter.Parts parts, PutRequest request, InputStream body) {
-    if (!PlannedNodes.allListen(plan.nodes())) {
+    if (!PlannedNodes.allAcceptConnections(plan.nodes())) {
       abort();
       throw new MillraceException(
           ErrorCode.UNAVAILABLE, "storage nodes: not reachable from here: do without a plan");
@@ -58,7 +58,7 @@ final class PlannedPut implements ChunkAllocator {
     Plans.Placed placed = plans.place(plan.id(), position, avoid);
     return new ChunkAllocator.Placement(
         placed.chunk(),
-        nodes.learn(placed.holders(), Optional.of(placed.chunk())),
+        nodes.addPasses(placed.holders(), Optional.of(placed.chunk())),
         placed.recovery());
   }
 

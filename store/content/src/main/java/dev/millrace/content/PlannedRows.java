@@ -17,7 +17,7 @@ import java.util.function.Supplier;
 /// plan is renewed halfway through their lifetime. Thread-safe.
 final class PlannedRows implements VolumeRows {
   private final PlannedNodes nodes;
-  private final Supplier<Plans.ReadPlan> renewal;
+  private final Supplier<Plans.ReadPlan> fetchPlan;
   private final Clock clock;
 
   @GuardedBy("this")
@@ -28,31 +28,31 @@ final class PlannedRows implements VolumeRows {
 
   /// @param nodes receives the access tokens from each plan
   PlannedRows(
-      PlannedNodes nodes, Plans.ReadPlan first, Supplier<Plans.ReadPlan> renewal, Clock clock) {
+      PlannedNodes nodes, Plans.ReadPlan first, Supplier<Plans.ReadPlan> fetchPlan, Clock clock) {
     this.nodes = nodes;
-    this.renewal = renewal;
+    this.fetchPlan = fetchPlan;
     this.clock = clock;
-    learn(first);
+    applyPlan(first);
   }
 
-  private synchronized void learn(Plans.ReadPlan plan) {
+  private synchronized void applyPlan(Plans.ReadPlan plan) {
     plannedNanos = clock.nanoTime();
     for (Plans.Holders holders : plan.volumes()) {
-      rows.put(holders.volume(), nodes.learn(holders, Optional.empty()));
+      rows.put(holders.volume(), nodes.addPasses(holders, Optional.empty()));
     }
   }
 
   @Override
   public synchronized Volume volume(VolumeId id) {
     if (clock.nanoTime() - plannedNanos > Grants.LIFETIME.toNanos() / 2) {
-      learn(renewal.get());
+      applyPlan(fetchPlan.get());
     }
     return Objects.requireNonNull(rows.get(id));
   }
 
   @Override
   public Volume refresh(VolumeId id) {
-    learn(renewal.get());
+    applyPlan(fetchPlan.get());
     return volume(id);
   }
 }

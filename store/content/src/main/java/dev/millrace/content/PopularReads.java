@@ -45,7 +45,7 @@ public final class PopularReads implements SharedReads {
   private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
   /// The maximum number of chunks in one plan, which covers up to 256 MiB.
-  private static final int PLAN_CHUNKS = 32;
+  private static final int MAX_PLAN_CHUNKS = 32;
 
   private final LocalFiles files;
   private final EncryptedContentStore store;
@@ -79,11 +79,11 @@ public final class PopularReads implements SharedReads {
   }
 
   @Override
-  public OpenObject open(ObjectRef ref, Function<ObjectInfo, ByteRange> choice) {
+  public OpenObject open(ObjectRef ref, Function<ObjectInfo, ByteRange> chooseRange) {
     LocatedVersion located = files.locate(ref);
     StoredVersion version = LocalFiles.requireStored(ref, located.version());
     ObjectInfo info = ObjectInfo.of(version);
-    ByteRange range = choice.apply(info);
+    ByteRange range = chooseRange.apply(info);
     ByteRange.Resolved part = range.resolve(version.sizeBytes());
     CachedParts parts = new CachedParts();
     VolumeRows rows = new CachedRows(new LocatedRows(located.volumes(), store.rows()), parts);
@@ -92,20 +92,21 @@ public final class PopularReads implements SharedReads {
         part,
         files.following(version, store.open(version.stored(), rows)),
         () -> {
-          files.noteRead(version, range);
-          parts.addAll(ask(info.ref(), part.offset() == 0));
+          files.countIfFullDownload(version, range);
+          parts.addAll(requestSpread(info.ref(), part.offset() == 0));
         },
         () -> {});
   }
 
   @Override
   public PartCalls.Spread spread(ObjectRef version) {
-    return ask(version, false);
+    return requestSpread(version, false);
   }
 
-  private PartCalls.Spread ask(ObjectRef version, boolean counts) {
+  private PartCalls.Spread requestSpread(ObjectRef version, boolean countsAsDownload) {
     try {
-      return peers.callLeader(PartCalls.ASK, new PartCalls.Request(version, counts), TIMEOUT);
+      return peers.callLeader(
+          PartCalls.ASK, new PartCalls.Request(version, countsAsDownload), TIMEOUT);
     } catch (MillraceException _) {
       return PartCalls.Spread.NONE;
     }
@@ -130,7 +131,10 @@ public final class PopularReads implements SharedReads {
       VolumeRows rows = new LocatedRows(located.volumes(), store.rows());
       chunks =
           chunks(
-              stored, all.subList(first, Math.min(all.size(), first + PLAN_CHUNKS)), rows, parts);
+              stored,
+              all.subList(first, Math.min(all.size(), first + MAX_PLAN_CHUNKS)),
+              rows,
+              parts);
     } catch (MillraceException e) {
       if (!DirectFiles.gatewayMayHelp(e)) {
         throw e;
@@ -194,7 +198,7 @@ public final class PopularReads implements SharedReads {
       NodeId node = uses.get(i).node();
       Endpoint address = addresses.get(node);
       if (address != null) {
-        boolean silent = nodes.reach(node) == StorageNodes.Reachability.SILENT;
+        boolean silent = nodes.reachability(node) == StorageNodes.Reachability.SILENT;
         passes.put(
             uses.get(i),
             new Plans.Pass(node, address, silent, grants.get(i).token(), grants.get(i).proof()));

@@ -24,7 +24,7 @@ import java.util.stream.Gatherers;
 /// the catalog references, so only the writer can detect that all copies of a new chunk, or too
 /// many of its shards, are gone. Thread-safe.
 final class PresenceCheck {
-  private static final int AT_A_TIME = 8;
+  private static final int CONCURRENT_CHECKS = 8;
 
   private final VolumeRows rows;
   private final StorageNodes nodes;
@@ -33,31 +33,34 @@ final class PresenceCheck {
   PresenceCheck(VolumeRows rows, StorageNodes nodes) {
     this.rows = rows;
     this.nodes = nodes;
-    this.replicaSelector = new ReplicaSelector(nodes::reach);
+    this.replicaSelector = new ReplicaSelector(nodes::reachability);
   }
 
   /// Returns each chunk's size and header, in order, as reported by a member of its volume.
   ///
   /// @throws MillraceException CHUNK_GONE if a chunk can't be found
   List<ChunkInfo> require(List<ChunkId> chunks) {
-    return chunks.stream().gather(Gatherers.mapConcurrent(AT_A_TIME, this::await)).toList();
+    return chunks.stream()
+        .gather(Gatherers.mapConcurrent(CONCURRENT_CHECKS, this::findWithRetries))
+        .toList();
   }
 
   /// Like `require`, but doesn't retry, and omits the chunks that aren't found.
   List<ChunkInfo> find(List<ChunkId> chunks) {
     return chunks.stream()
         .gather(
-            Gatherers.mapConcurrent(AT_A_TIME, chunk -> round(chunk, new RetryPolicy(0), _ -> {})))
+            Gatherers.mapConcurrent(
+                CONCURRENT_CHECKS, chunk -> findOnce(chunk, new RetryPolicy(0), _ -> {})))
         .flatMap(Optional::stream)
         .toList();
   }
 
   /// Returns a chunk's size and header, retrying while members are busy or unreachable.
-  ChunkInfo await(ChunkId chunk) {
+  ChunkInfo findWithRetries(ChunkId chunk) {
     RetryPolicy retries = new RetryPolicy(0);
     while (true) {
       Set<ErrorCode> failures = EnumSet.noneOf(ErrorCode.class);
-      Optional<ChunkInfo> found = round(chunk, retries, failures::add);
+      Optional<ChunkInfo> found = findOnce(chunk, retries, failures::add);
       if (found.isPresent()) {
         return found.get();
       }
@@ -75,16 +78,17 @@ final class PresenceCheck {
   /// Makes one attempt to find a chunk on enough members of its volume.
   ///
   /// @param failures receives the error code of each member that fails
-  private Optional<ChunkInfo> round(
+  private Optional<ChunkInfo> findOnce(
       ChunkId chunk, RetryPolicy retries, Consumer<ErrorCode> failures) {
     // Repair may have moved the volume since its row was read.
-    return ask(rows.volume(chunk.volume()), chunk, retries.timeoutNanos(), failures)
-        .or(() -> ask(rows.refresh(chunk.volume()), chunk, retries.timeoutNanos(), failures));
+    return statOnMembers(rows.volume(chunk.volume()), chunk, retries.timeoutNanos(), failures)
+        .or(() ->
+            statOnMembers(rows.refresh(chunk.volume()), chunk, retries.timeoutNanos(), failures));
   }
 
-  private Optional<ChunkInfo> ask(
+  private Optional<ChunkInfo> statOnMembers(
       Volume volume, ChunkId chunk, long timeoutNanos, Consumer<ErrorCode> failures) {
-    int missing = volume.policy().needed();
+    int stillNeeded = volume.policy().needed();
     for (NodeId member : replicaSelector.order(volume.members(), Clock.system().nanoTime())) {
       try {
         ChunkContext context = nodes.context(member, volume.epoch(), timeoutNanos);
@@ -93,7 +97,7 @@ final class PresenceCheck {
                 .chunks(member)
                 .stat(context, chunk.in(volume.storedAs(member)))
                 .flatMap(ShardHeader::wholeChunkInfo);
-        if (found.isPresent() && --missing == 0) {
+        if (found.isPresent() && --stillNeeded == 0) {
           return found;
         }
       } catch (MillraceException e) {

@@ -34,7 +34,7 @@ public final class QuotaCheck {
         bucket,
         () ->
             StorageUse.ofVersions(lengthBytes.orElseThrow(), 1)
-                .plus(present(catalog, ObjectRef.current(bucket, key)).negated()));
+                .plus(currentVersionUse(catalog, ObjectRef.current(bucket, key)).negated()));
   }
 
   /// Checks the quotas for a group of writes that should either all happen or not start.
@@ -44,8 +44,8 @@ public final class QuotaCheck {
     var records = new QuotaRecords(catalog::query);
     Map<QuotaScope, Quota> quotas = quotas(records, bucket);
     if (quotas.values().stream().anyMatch(Quota::limits)) {
-      StorageUse least = growth.get();
-      quotas.forEach((limited, quota) -> quota.require(limited, records.use(limited), least));
+      StorageUse addedUse = growth.get();
+      quotas.forEach((limited, quota) -> quota.require(limited, records.use(limited), addedUse));
     }
   }
 
@@ -59,10 +59,10 @@ public final class QuotaCheck {
       StorageUse use = records.use(quota.getKey());
       bytes =
           Math.clamp(
-              quota.getValue().bytes().map(most -> most - use.bytes()).orElse(bytes), 0, bytes);
+              quota.getValue().bytes().map(limit -> limit - use.bytes()).orElse(bytes), 0, bytes);
       files =
           Math.clamp(
-              quota.getValue().files().map(most -> most - use.files()).orElse(files), 0, files);
+              quota.getValue().files().map(limit -> limit - use.files()).orElse(files), 0, files);
     }
     return StorageUse.ofVersions(bytes, files);
   }
@@ -71,13 +71,13 @@ public final class QuotaCheck {
     QuotaScope scope = QuotaScope.of(bucket);
     Quota own = records.quota(scope);
     Map<QuotaScope, Quota> quotas = new LinkedHashMap<>(Map.of(scope, own));
-    own.maker().ifPresent(maker -> quotas.put(maker, records.quota(maker)));
+    own.maker().ifPresent(creatorScope -> quotas.put(creatorScope, records.quota(creatorScope)));
     return quotas;
   }
 
   /// Returns the usage of the key's current version. It is subtracted because the write may replace
   /// that version, or be a retry of the put that created it.
-  private static StorageUse present(Catalog catalog, ObjectRef ref) {
+  private static StorageUse currentVersionUse(Catalog catalog, ObjectRef ref) {
     return LocalFiles.findStored(catalog, ref)
         .map(version -> StorageUse.ofVersions(version.sizeBytes(), 1))
         .orElse(StorageUse.NONE);

@@ -16,7 +16,7 @@ final class ReadTally {
   private long hedges;
 
   @GuardedBy("this")
-  private long replaced;
+  private long retriedElsewhere;
 
   synchronized void delivered(NodeId node, long bytes) {
     bytesByNode.merge(node, bytes, Long::sum);
@@ -26,11 +26,11 @@ final class ReadTally {
     hedges++;
   }
 
-  synchronized void replaced() {
-    replaced++;
+  synchronized void recordRetry() {
+    retriedElsewhere++;
   }
 
   synchronized ReadStats stats() {
-    return new ReadStats(bytesByNode, hedges, replaced);
+    return new ReadStats(bytesByNode, hedges, retriedElsewhere);
   }
 }

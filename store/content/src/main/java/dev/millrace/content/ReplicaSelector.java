@@ -74,8 +74,10 @@ final class ReplicaSelector {
     List<Rank> ranks = new ArrayList<>();
     for (NodeId member : members) {
       NodeStats stats = stats(member);
-      Reachability how = reach.apply(member);
-      ranks.add(new Rank(member, isUnreliable(stats, how, nowNanos), how, stats.inFlight));
+      Reachability reachability = reach.apply(member);
+      ranks.add(
+          new Rank(
+              member, isUnreliable(stats, reachability, nowNanos), reachability, stats.inFlight));
     }
     Collections.rotate(ranks, turn--);
     ranks.sort(
@@ -90,8 +92,8 @@ final class ReplicaSelector {
     return isUnreliable(stats(node), reach.apply(node), nowNanos);
   }
 
-  private static boolean isUnreliable(NodeStats stats, Reachability how, long nowNanos) {
-    return how == Reachability.SILENT
+  private static boolean isUnreliable(NodeStats stats, Reachability reachability, long nowNanos) {
+    return reachability == Reachability.SILENT
         || (stats.failedNanos.isPresent()
             && nowNanos - stats.failedNanos.getAsLong() < DISTRUST_NANOS);
   }
@@ -109,8 +111,8 @@ final class ReplicaSelector {
 
   /// Whether a slow request may be hedged now. The hedge is charged to the budget, unless the
   /// request is overdue or its node is unresponsive.
-  synchronized boolean takeHedge(NodeId late, long silentNanos) {
-    if (silentNanos >= OVERDUE_NANOS || reach.apply(late) == Reachability.SILENT) {
+  synchronized boolean takeHedge(NodeId slowNode, long silentNanos) {
+    if (silentNanos >= OVERDUE_NANOS || reach.apply(slowNode) == Reachability.SILENT) {
       return true;
     }
     if (savedResponses < RESPONSES_PER_HEDGE) {

@@ -34,11 +34,11 @@ import org.slf4j.LoggerFactory;
 final class ReplicaWriter {
   private static final Logger LOG = LoggerFactory.getLogger(ReplicaWriter.class);
 
-  private static final long DELETE_NANOS = TimeUnit.SECONDS.toNanos(5);
+  private static final long DELETE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   /// Up to this size, the writer sends the data to each member directly. A chain would cost more in
   /// round trips than it saves in bandwidth.
-  static final int SHORT_BYTES = 4 * Limits.FRAME_BYTES;
+  static final int MAX_DIRECT_BYTES = 4 * Limits.FRAME_BYTES;
 
   /// The maximum time that a small chunk waits for its batch to be sent.
   private static final Duration BATCH_WAIT = Duration.ofMillis(100);
@@ -71,10 +71,10 @@ final class ReplicaWriter {
   /// @return the members that failed. The other members may have stored the chunk
   /// @throws MillraceException CANCELLED if the writer abandons the chunk
   List<MemberFailure> put(Volume volume, OutgoingChunk chunk, long timeoutNanos) {
-    int shortBytes = volume.striped() ? 2 * SHORT_BYTES : SHORT_BYTES;
-    return nodes.isCluster() && (chunk.plainBytes() > shortBytes || !chunk.fill().isComplete())
+    int maxDirectBytes = volume.striped() ? 2 * MAX_DIRECT_BYTES : MAX_DIRECT_BYTES;
+    return nodes.isCluster() && (chunk.plainBytes() > maxDirectBytes || !chunk.fill().isComplete())
         ? new ChunkChain(this, volume, chunk, timeoutNanos).run()
-        : putWhole(volume, chunk.whole(), timeoutNanos);
+        : putWhole(volume, chunk.awaitWhole(), timeoutNanos);
   }
 
   /// Stores an already encrypted chunk on all members, and returns those that failed.
@@ -97,8 +97,8 @@ final class ReplicaWriter {
   List<MemberFailure> putSole(Volume volume, OutgoingChunk chunk, long timeoutNanos) {
     return chunk.plainBytes() <= Limits.FRAME_BYTES
             && !volume.striped()
-            && ChunkBatch.takes(chunk.whole())
-        ? batcher.put(volume, chunk.whole(), timeoutNanos)
+            && ChunkBatch.isSmallEnough(chunk.awaitWhole())
+        ? batcher.put(volume, chunk.awaitWhole(), timeoutNanos)
         : put(volume, chunk, timeoutNanos);
   }
 
@@ -154,7 +154,7 @@ final class ReplicaWriter {
               failures.add(
                   new MemberFailure(
                       member,
-                      nodes.reach(member) != Reachability.SELF,
+                      nodes.reachability(member) != Reachability.SELF,
                       MemberFailure.reason(thrown))));
     }
     return failures;
@@ -162,11 +162,16 @@ final class ReplicaWriter {
 
   /// Calls a member with a timeout adapted to its recent response times.
   void call(
-      Volume volume, NodeId member, long leastNanos, BiConsumer<ChunkService, ChunkContext> call) {
+      Volume volume,
+      NodeId member,
+      long minTimeoutNanos,
+      BiConsumer<ChunkService, ChunkContext> call) {
     Clock clock = Clock.system().paced();
     ChunkContext context =
         nodes.context(
-            member, volume.epoch(), latencies.timeoutNanos(clock.nanoTime(), member, leastNanos));
+            member,
+            volume.epoch(),
+            latencies.timeoutNanos(clock.nanoTime(), member, minTimeoutNanos));
     call.accept(nodes.chunks(member), context);
     latencies.recordResponse(clock.nanoTime(), member, context.progress().longestSilenceNanos());
   }
@@ -181,7 +186,7 @@ final class ReplicaWriter {
   /// Frees unreferenced chunks without waiting for other nodes. Any that remain are swept later.
   void free(Volume volume, List<ChunkId> chunks) {
     for (NodeId member : volume.members()) {
-      switch (nodes.reach(member)) {
+      switch (nodes.reachability(member)) {
         case SELF -> delete(member, volume, chunks);
         case OWN_DISKS, SAME_MACHINE, NETWORK ->
             Thread.ofVirtual().name("millrace-free").start(() -> delete(member, volume, chunks));
@@ -196,7 +201,7 @@ final class ReplicaWriter {
         nodes
             .chunks(member)
             .delete(
-                nodes.context(member, volume.epoch(), DELETE_NANOS),
+                nodes.context(member, volume.epoch(), DELETE_TIMEOUT_NANOS),
                 chunk.in(volume.storedAs(member)));
       }
     } catch (MillraceException e) {

@@ -46,16 +46,17 @@ final class RewriteAwareReader implements ContentReader {
 
   @Override
   public void read(long position, byte[] target, int offset, int length) {
-    follow(() -> reader.read(position, target, offset, length));
+    runWithReopen(() -> reader.read(position, target, offset, length));
   }
 
   @Override
   public void transferTo(long position, long length, OutputStream sink) {
     Counted counted = new Counted(sink);
-    follow(() -> reader.transferTo(position + counted.bytes, length - counted.bytes, counted));
+    runWithReopen(
+        () -> reader.transferTo(position + counted.bytes, length - counted.bytes, counted));
   }
 
-  private void follow(Runnable read) {
+  private void runWithReopen(Runnable read) {
     while (true) {
       try {
         read.run();

@@ -32,7 +32,7 @@ final class ShardFeed extends OutgoingChunk.Part {
 
   @Override
   public ChunkId id() {
-    return of.id().in(new Shard(of.id().volume(), stripe.policy(), index).stored());
+    return source.id().in(new Shard(source.id().volume(), stripe.policy(), index).stored());
   }
 
   @Override
@@ -43,7 +43,7 @@ final class ShardFeed extends OutgoingChunk.Part {
   /// Returns how many of the chunk's frames must be ready before this frame of the shard can be
   /// produced.
   @Override
-  int needs(int frame) {
+  int chunkFramesNeeded(int frame) {
     return Math.min(index, dataShards - 1) * stripe.shardFrames() + frame + 1;
   }
 
@@ -76,12 +76,12 @@ final class ShardFeed extends OutgoingChunk.Part {
   }
 
   private ByteBuffer dataFrame(int shard, int frame) {
-    return of.frame(shard * stripe.shardFrames() + frame);
+    return source.frame(shard * stripe.shardFrames() + frame);
   }
 
   @Override
   public Bytes recovery() {
-    return ShardHeader.of(of.whole()).encode();
+    return ShardHeader.of(source.awaitWhole()).encode();
   }
 
   @Override

@@ -15,9 +15,9 @@ import java.util.stream.Collectors;
 /// Reads the files behind share links. It checks no permissions. Thread-safe.
 @FunctionalInterface
 public interface SharedReads {
-  /// Opens the range of a version that `choice` selects. If the range includes the file's first
-  /// byte, sending that byte counts as a download request.
-  OpenObject open(ObjectRef ref, Function<ObjectInfo, ByteRange> choice);
+  /// Opens the range of a version that `rangeSelector` selects. If the range includes the file's
+  /// first byte, sending that byte counts as a download request.
+  OpenObject open(ObjectRef ref, Function<ObjectInfo, ByteRange> rangeSelector);
 
   /// Returns a plan for downloading an exact version, starting at byte `from`. Its access tokens
   /// last for [dev.millrace.net.storage.Grants#VISITOR_LIFETIME].

@@ -88,20 +88,20 @@ final class StripeRead {
 
   /// Reads the requested frames from the members that haven't failed yet. Returns false if they
   /// have too few good shards.
-  boolean from(Volume row) {
+  boolean readFrom(Volume row) {
     if (!fetch(row, NO_SHARD)) {
       return false;
     }
-    boolean taken = take();
+    boolean accepted = tryDecrypt();
     // If authentication failed, some shard is wrong despite valid checksums. Leave out each in
     // turn.
-    for (int suspect = 0; !taken && suspect < row.members().size(); suspect++) {
-      taken = fetch(row, suspect) && take();
+    for (int suspect = 0; !accepted && suspect < row.members().size(); suspect++) {
+      accepted = fetch(row, suspect) && tryDecrypt();
     }
-    return taken;
+    return accepted;
   }
 
-  private boolean take() {
+  private boolean tryDecrypt() {
     try {
       request.consumer().take(request.encrypted());
       return true;
@@ -114,10 +114,10 @@ final class StripeRead {
     }
   }
 
-  /// Fetches the requested frames without using the shard at index `without`. The buffer is filled
-  /// from back to front, because each read writes to the start of the buffer and is then moved into
-  /// place.
-  private boolean fetch(Volume row, int without) {
+  /// Fetches the requested frames without using the shard at index `excludedShard`. The buffer is
+  /// filled from back to front, because each read writes to the start of the buffer and is then
+  /// moved into place.
+  private boolean fetch(Volume row, int excludedShard) {
     ChunkReads.Run run = request.run();
     Stripe stripe = new Stripe((StoragePolicy.Erasure) row.policy(), run.chunkBytes());
     byte[] encrypted = request.encrypted();
@@ -125,7 +125,7 @@ final class StripeRead {
       int shard = (end - 1) / stripe.shardFrames();
       int begin = Math.max(run.firstFrame(), shard * stripe.shardFrames());
       Span span = new Span(row, stripe, shard, begin % stripe.shardFrames(), end - begin);
-      if (!fetch(span, without)) {
+      if (!fetch(span, excludedShard)) {
         return false;
       }
       if (begin > run.firstFrame()) {
@@ -141,31 +141,31 @@ final class StripeRead {
     return true;
   }
 
-  private boolean fetch(Span span, int without) {
+  private boolean fetch(Span span, int excludedShard) {
     int shard = span.shard();
-    if (shard == without || shard >= span.row().members().size()) {
-      return decode(span, without);
+    if (shard == excludedShard || shard >= span.row().members().size()) {
+      return decode(span, excludedShard);
     }
     return replicaSelector.isUnreliable(span.part(shard).node(), Clock.system().nanoTime())
-        ? decode(span, without) || read(span, shard, request.encrypted())
-        : read(span, shard, request.encrypted()) || decode(span, without);
+        ? decode(span, excludedShard) || read(span, shard, request.encrypted())
+        : read(span, shard, request.encrypted()) || decode(span, excludedShard);
   }
 
-  private boolean decode(Span span, int without) {
+  private boolean decode(Span span, int excludedShard) {
     StoragePolicy.Erasure policy = span.stripe().policy();
     Deque<Integer> untried = sources(span);
-    untried.removeIf(index -> index == without || index == span.shard());
+    untried.removeIf(index -> index == excludedShard || index == span.shard());
     int length = span.bytesOf(span.shard());
     int[] sources = new int[policy.data()];
     Arrays.fill(sources, NO_SHARD);
     try (ShardBuffers buffers = new ShardBuffers(sources.length, span.bytesOf(0))) {
       byte[][] inputs = buffers.arrays();
-      for (List<Integer> open = open(sources); !open.isEmpty(); open = open(sources)) {
-        if (untried.size() < open.size()) {
+      for (List<Integer> unfilled = open(sources); !unfilled.isEmpty(); unfilled = open(sources)) {
+        if (untried.size() < unfilled.size()) {
           return false;
         }
         List<FutureTask<Boolean>> reads = new ArrayList<>();
-        for (int slot : open) {
+        for (int slot : unfilled) {
           int index = untried.removeFirst();
           reads.add(
               new FutureTask<>(
@@ -241,10 +241,11 @@ final class StripeRead {
           member,
           e.code(),
           e.getMessage());
-      request.tally().replaced();
+      request.tally().recordRetry();
       failures.put(
           part,
-          new MemberFailure(member, nodes.reach(member) != StorageNodes.Reachability.SELF, e));
+          new MemberFailure(
+              member, nodes.reachability(member) != StorageNodes.Reachability.SELF, e));
       return false;
     } finally {
       replicaSelector.ended(member);

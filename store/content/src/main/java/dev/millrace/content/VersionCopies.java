@@ -47,9 +47,9 @@ final class VersionCopies {
 
   /// The limit on concurrent transfers. A transfer waits for a read buffer while it holds a write
   /// buffer, so too many transfers could hold all buffers and deadlock.
-  private static final int TRANSFERS = 2;
+  private static final int MAX_CONCURRENT_TRANSFERS = 2;
 
-  private final Semaphore transfers = new Semaphore(TRANSFERS, true);
+  private final Semaphore transfers = new Semaphore(MAX_CONCURRENT_TRANSFERS, true);
   private final Catalog catalog;
   private final ContentStore content;
   private final VolumeLeases leases;
@@ -78,15 +78,15 @@ final class VersionCopies {
     if (stored.content() instanceof Content.Chunked(Manifest manifest)) {
       Bucket target = catalog.query(new CatalogQuery.GetBucket(bucket));
       shortfall = leases.shortfall(target.policy(), manifest.volumes());
-      if (shortfall.isPresent() && !accepts(target, shortfall.get())) {
+      if (shortfall.isPresent() && !toleratesShortfall(target, shortfall.get())) {
         VersionWriteSpec writeSpec =
             new VersionWriteSpec(bucket, key, id, content.newDataKey(), 0, false, false, false);
         ContentReader reader =
             new RewriteAwareReader(catalog, content, source, content.open(stored));
-        Stored again =
+        Stored rewritten =
             writeAgain(source.with(stored.with(file.orElse(stored.file()))), reader, writeSpec);
         var commit =
-            new CatalogCommand.CommitVersion(bucket, key, id, again, new Precondition.None());
+            new CatalogCommand.CommitVersion(bucket, key, id, rewritten, new Precondition.None());
         return ConditionalVersions.add(catalog, bucket, key, current, commit);
       }
     }
@@ -105,7 +105,7 @@ final class VersionCopies {
         source.stored().content() instanceof Content.Chunked(Manifest manifest)
             ? leases.shortfall(target.policy(), manifest.volumes())
             : Optional.empty();
-    if (shortfall.isPresent() && !accepts(target, shortfall.get())) {
+    if (shortfall.isPresent() && !toleratesShortfall(target, shortfall.get())) {
       return Optional.empty();
     }
     var id = new VersionId(ids.timeOrdered());
@@ -132,7 +132,7 @@ final class VersionCopies {
     }
     Bucket target = catalog.query(new CatalogQuery.GetBucket(bucket));
     Optional<Shortfall> shortfall = leases.shortfall(target.policy(), manifest.volumes());
-    if (shortfall.isPresent() && !accepts(target, shortfall.get())) {
+    if (shortfall.isPresent() && !toleratesShortfall(target, shortfall.get())) {
       return writeAgain(
           from,
           content.open(source),
@@ -153,7 +153,7 @@ final class VersionCopies {
     return new BufferedInputStream(blocks, Math.clamp(part.length(), 1, BLOCK_BYTES));
   }
 
-  private static boolean accepts(Bucket bucket, Shortfall shortfall) {
+  private static boolean toleratesShortfall(Bucket bucket, Shortfall shortfall) {
     return !bucket.fullWrites()
         && shortfall.copies() >= bucket.policy().minimum(shortfall.target());
   }
@@ -172,7 +172,8 @@ final class VersionCopies {
             .with(transfer(source, reader, writeSpec))
             .with(writeSpec.dataKey())
             .with(source.details().ofCopy());
-    CopySources.note(catalog, writeSpec.version(), copy, List.of(SourceRecords.Source.of(from)));
+    CopySources.recordSources(
+        catalog, writeSpec.version(), copy, List.of(SourceRecords.Source.of(from)));
     return copy;
   }
 

@@ -25,7 +25,7 @@ final class VolumeMap implements VolumeRows {
 
   /// A row older than this is still used, but is refreshed in the background. Readers thus learn of
   /// new nodes without ever waiting for the catalog, which is slow during a leader election.
-  private static final long FRESH_NANOS = TimeUnit.SECONDS.toNanos(10);
+  private static final long REFRESH_AFTER_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   private record Row(Volume volume, long readNanos) {}
 
@@ -52,7 +52,8 @@ final class VolumeMap implements VolumeRows {
     if (known == null) {
       return refresh(id);
     }
-    if (!nodes.allHere(known.volume()) && clock.nanoTime() - known.readNanos() > FRESH_NANOS) {
+    if (!nodes.allHere(known.volume())
+        && clock.nanoTime() - known.readNanos() > REFRESH_AFTER_NANOS) {
       remember(known.volume()); // Reset its age, so that only one reader refreshes.
       background.execute(() -> tryRefresh(id));
     }

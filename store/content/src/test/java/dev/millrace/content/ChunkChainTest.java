@@ -372,7 +372,7 @@ final class ChunkChainTest {
     ReplicaWriter replicaWriter = new ReplicaWriter(cluster.nodes);
     replicaWriter
         .latencies()
-        .compare(
+        .markSlowMembers(
             Clock.system().nanoTime(),
             List.of(Map.entry(broken.id(), 1L), Map.entry(slow, PATIENT)),
             false);

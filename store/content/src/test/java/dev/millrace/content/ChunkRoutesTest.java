@@ -375,7 +375,7 @@ final class ChunkRoutesTest {
         HttpReply answer = send(put.head(), put.body().toArray());
         assertThat(answer.status()).isEqualTo(503);
         assertThat(answer.headers()).containsKey("retry-after");
-        assertThat(roomy.busy()).isEqualTo(256);
+        assertThat(roomy.activeRequestCount()).isEqualTo(256);
       } finally {
         disk.countDown();
       }

@@ -23,7 +23,7 @@ final class ChunkWriteRetriesTest {
   }
 
   private Duration fail(int second, ErrorCode code) {
-    return write.failed(second * SECOND, List.of(failure(code)));
+    return write.recordFailures(second * SECOND, List.of(failure(code)));
   }
 
   @Test

@@ -190,7 +190,7 @@ final class ColdGetTest {
 
   @Test
   void aFileWithMoreCopiesThanAPlanHoldsIsRelayed() {
-    ByteRange range = spreadOver(PlannedNodes.KEPT_GRANTS / VOLUMES / 2 + 1);
+    ByteRange range = spreadOver(PlannedNodes.MAX_GRANTS / VOLUMES / 2 + 1);
     assertThat(new GatewayPlans(files, store, cluster.nodes, cluster.ids).open(CURRENT, range, 1))
         .isInstanceOf(Plans.Opened.Relayed.class);
     assertThat(asked).hasSize(1);

@@ -19,7 +19,7 @@ final class MemberLatenciesTest {
 
   @Test
   void inAChainOnlyTheMemberThatDelaysItIsSlowForTwoMinutes() {
-    latencies.compare(
+    latencies.markSlowMembers(
         0, List.of(entry(A, SECOND), entry(B, 7 * SECOND), entry(C, 7 * SECOND)), true);
     assertThat(latencies.slow(119 * SECOND)).containsExactly(B);
     assertThat(latencies.slow(120 * SECOND)).isEmpty();
@@ -27,8 +27,8 @@ final class MemberLatenciesTest {
 
   @Test
   void noMemberIsSlowWhenAllAreOrWhenItTakesAMoment() {
-    latencies.compare(0, List.of(entry(A, 20 * SECOND), entry(B, 30 * SECOND)), false);
-    latencies.compare(0, List.of(entry(A, SECOND / 100), entry(B, SECOND)), false);
+    latencies.markSlowMembers(0, List.of(entry(A, 20 * SECOND), entry(B, 30 * SECOND)), false);
+    latencies.markSlowMembers(0, List.of(entry(A, SECOND / 100), entry(B, SECOND)), false);
     assertThat(latencies.slow(0)).isEmpty();
   }
 }

@@ -118,9 +118,13 @@ final class OwnDiskTest {
             new ChunkReads.Run(chunk.id(), chunk.plainBytes(), 0, 1), target, _ -> {}, tally);
     HedgedRead read =
         new HedgedRead(
-            nodes, new ReplicaSelector(nodes::reach), pool, request, TimeUnit.MINUTES.toNanos(1));
+            nodes,
+            new ReplicaSelector(nodes::reachability),
+            pool,
+            request,
+            TimeUnit.MINUTES.toNanos(1));
 
-    assertThat(read.from(volume)).isTrue();
+    assertThat(read.readFrom(volume)).isTrue();
     assertThat(read.failures()).isEmpty();
     assertThat(tally.stats().hedges()).isOne();
     assertThat(target).startsWith(Arrays.copyOf(chunk.buffer(), chunk.encryptedBytes()));

@@ -38,7 +38,7 @@ public final class BlockCache {
 
   /// The kernel sends several reads at once, so sequential reads can arrive out of order by up to
   /// this many requests.
-  private static final int DISORDER = 4;
+  private static final int MAX_REORDERED_REQUESTS = 4;
 
   /// The bytes of a file that never changes. Thread-safe.
   @FunctionalInterface
@@ -53,7 +53,7 @@ public final class BlockCache {
   private static final class Block {
     final Key key;
     final int length;
-    final CountDownLatch settled = new CountDownLatch(1);
+    final CountDownLatch completed = new CountDownLatch(1);
 
     /// The block's contents, or null before it has arrived and after it has been dropped.
     byte @Nullable [] bytes;
@@ -77,11 +77,11 @@ public final class BlockCache {
   private final Deque<byte[]> free = new ArrayDeque<>();
 
   @GuardedBy("this")
-  private int awaited;
+  private int pendingBlocks;
 
   /// The number of sequential readers, which share the cache's capacity.
   @GuardedBy("this")
-  private int streams;
+  private int sequentialReaders;
 
   public BlockCache(long capacityBytes) {
     this.capacity = (int) (capacityBytes / BLOCK_BYTES);
@@ -99,7 +99,7 @@ public final class BlockCache {
   }
 
   @GuardedBy("this")
-  private Block expect(Reader reader, long index) {
+  private Block addPendingBlock(Reader reader, long index) {
     for (Iterator<Block> old = blocks.values().iterator();
         blocks.size() >= capacity && old.hasNext(); ) {
       Block block = old.next();
@@ -111,7 +111,7 @@ public final class BlockCache {
     int length = (int) Math.min(BLOCK_BYTES, reader.sizeBytes - index * BLOCK_BYTES);
     Block block = new Block(new Key(reader, index), length);
     blocks.put(block.key, block);
-    awaited++;
+    pendingBlocks++;
     return block;
   }
 
@@ -131,17 +131,17 @@ public final class BlockCache {
   /// are ignored.
   private synchronized void complete(
       Block block, byte @Nullable [] bytes, @Nullable RuntimeException failure) {
-    if (block.settled.getCount() == 0) {
+    if (block.completed.getCount() == 0) {
       return;
     }
-    awaited--;
+    pendingBlocks--;
     block.bytes = bytes;
     block.failure = failure;
     if (failure != null || block.key.reader().closed) {
       blocks.remove(block.key);
       recycle(block);
     }
-    block.settled.countDown();
+    block.completed.countDown();
   }
 
   /// Copies bytes from a block, and drops the block once it has been read completely. Copies
@@ -187,31 +187,32 @@ public final class BlockCache {
     @Override
     public void read(ByteBuffer target, long offset) {
       long start = offset - target.position();
-      int disorder = DISORDER * Math.ceilDiv(target.remaining(), BLOCK_BYTES);
+      int reorderToleranceBlocks =
+          MAX_REORDERED_REQUESTS * Math.ceilDiv(target.remaining(), BLOCK_BYTES);
       long last = (Math.min(offset + target.remaining(), sizeBytes) - 1) / BLOCK_BYTES;
       for (long at = offset;
           target.hasRemaining() && at < sizeBytes;
           at = start + target.position()) {
-        Block block = find(at / BLOCK_BYTES, last, disorder);
-        Waits.uninterrupted(block.settled::await);
+        Block block = find(at / BLOCK_BYTES, last, reorderToleranceBlocks);
+        Waits.uninterrupted(block.completed::await);
         copy(block, (int) (at % BLOCK_BYTES), target);
       }
     }
 
     /// Returns the block at `index`. If it is missing, it is fetched together with the missing
     /// blocks that follow it, up to `last`.
-    private Block find(long index, long last, int disorder) {
+    private Block find(long index, long last, int reorderToleranceBlocks) {
       Block block;
       List<Block> missing = new ArrayList<>();
       List<Block> ahead;
       synchronized (BlockCache.this) {
         Block known = blocks.get(new Key(this, index));
         for (long next = index; next <= last && !blocks.containsKey(new Key(this, next)); next++) {
-          missing.add(expect(this, next));
+          missing.add(addPendingBlock(this, next));
         }
         block = known == null ? missing.getFirst() : known;
-        follow(index, disorder);
-        ahead = ahead();
+        trackSequentialRun(index, reorderToleranceBlocks);
+        ahead = nextPrefetchRun();
       }
       if (!ahead.isEmpty()) {
         Thread.ofVirtual().name("mount-read-ahead").start(() -> fetch(ahead));
@@ -223,39 +224,39 @@ public final class BlockCache {
     }
 
     @GuardedBy("BlockCache.this")
-    private void follow(long index, int disorder) {
-      if (Math.abs(index - highest) > disorder) {
+    private void trackSequentialRun(long index, int reorderToleranceBlocks) {
+      if (Math.abs(index - highest) > reorderToleranceBlocks) {
         first = index;
         highest = index;
         aheadEnd = 0;
       }
       highest = Math.max(highest, index);
-      stream(highest - first >= aheadAfter);
+      setStreaming(highest - first >= aheadAfter);
     }
 
     @GuardedBy("BlockCache.this")
-    private void stream(boolean now) {
-      streams += Boolean.compare(now, streaming);
+    private void setStreaming(boolean now) {
+      sequentialReaders += Boolean.compare(now, streaming);
       streaming = now;
     }
 
     /// Returns the next run of blocks to prefetch, which is empty until half of the read-ahead
     /// window has been consumed.
     @GuardedBy("BlockCache.this")
-    private List<Block> ahead() {
+    private List<Block> nextPrefetchRun() {
       if (!streaming) {
         return List.of();
       }
-      long share = Math.clamp(capacity / (2L * streams), 2, MAX_AHEAD);
+      long share = Math.clamp(capacity / (2L * sequentialReaders), 2, MAX_AHEAD);
       long half = Math.min(highest - first, share / 2);
       long from = Math.max(aheadEnd, highest + 1);
-      if (from > highest + half || awaited + half > capacity / 2) {
+      if (from > highest + half || pendingBlocks + half > capacity / 2) {
         return List.of();
       }
       long end = Math.min(from + half, Math.ceilDiv(sizeBytes, BLOCK_BYTES));
       List<Block> run = new ArrayList<>();
       for (long next = from; next < end && !blocks.containsKey(new Key(this, next)); next++) {
-        run.add(expect(this, next));
+        run.add(addPendingBlock(this, next));
       }
       aheadEnd = from + Math.max(1, run.size());
       return run;
@@ -270,7 +271,7 @@ public final class BlockCache {
         failure = e;
       } finally {
         for (Block block : run) {
-          if (block.settled.getCount() > 0) {
+          if (block.completed.getCount() > 0) {
             complete(block, null, failure == null ? endedEarly() : failure);
           }
         }
@@ -281,7 +282,7 @@ public final class BlockCache {
     public void close() {
       synchronized (BlockCache.this) {
         closed = true;
-        stream(false);
+        setStreaming(false);
         for (Iterator<Block> all = blocks.values().iterator(); all.hasNext(); ) {
           Block block = all.next();
           if (block.key.reader() == this && block.bytes != null) {

@@ -63,25 +63,25 @@ public final class BucketTree implements FileTree, AutoCloseable {
   private final LookupCache lookupCache;
   private final LocalNames local = new LocalNames();
   private final FolderTimes times;
-  private volatile Consumer<String> creations = _ -> {};
+  private volatile Consumer<String> createListener = _ -> {};
 
   /// Creates the tree without calling the store.
   ///
   /// @param prefix either empty or ending with `/`
-  /// @param silence how long a call to the store may go without progress
+  /// @param idleTimeout how long a call to the store may go without progress
   /// @param scratch a local folder for files that are being written
-  /// @param copies notified of each written file that may be a copy of a recently read file
+  /// @param onPossibleCopy notified of each written file that may be a copy of a recently read file
   public BucketTree(
       Files files,
       BucketName bucket,
       String prefix,
-      Duration silence,
+      Duration idleTimeout,
       Path scratch,
       Clock clock,
-      Consumer<MoveOperations.Copied> copies) {
-    this.deadline = new Deadline(silence, clock);
+      Consumer<MoveOperations.Copied> onPossibleCopy) {
+    this.deadline = new Deadline(idleTimeout, clock);
     IdSource ids = new IdSource(clock, new SecureRandom());
-    this.store = new StoredFolder(files, bucket, prefix, deadline, ids, copies);
+    this.store = new StoredFolder(files, bucket, prefix, deadline, ids, onPossibleCopy);
     this.lookupCache = new LookupCache(clock);
     this.parts =
         new OpenFile.Parts(store, new BlockCache(CACHE_BYTES), lookupCache, scratch, clock);
@@ -96,7 +96,7 @@ public final class BucketTree implements FileTree, AutoCloseable {
 
   /// Sets the listener that receives the path of each file that a program creates.
   public void onCreate(Consumer<String> listener) {
-    creations = listener;
+    createListener = listener;
   }
 
   /// Returns whether the store has no file under the prefix. Fails if the bucket can't be listed.
@@ -192,20 +192,20 @@ public final class BucketTree implements FileTree, AutoCloseable {
         .orElseThrow(EOVERFLOW::errnoException);
   }
 
-  /// Returns the names in a folder, or empty if it has more than `most`.
+  /// Returns the names in a folder, or empty if it has more than `maxNames`.
   ///
   /// @param stored receives each name that exists in the store
   private Optional<Map<String, Entry.Kind>> names(
-      String path, int most, BiConsumer<String, Found> stored) {
+      String path, int maxNames, BiConsumer<String, Found> stored) {
     // Collect local names first, because a new file may be stored and closed during the listing.
-    Map<String, Entry.Kind> own = new LinkedHashMap<>();
-    local.addTo(own, path);
+    Map<String, Entry.Kind> localNames = new LinkedHashMap<>();
+    local.addTo(localNames, path);
     Map<String, Entry.Kind> names = new LinkedHashMap<>();
     // A folder is listed after a key with the same name, and so replaces it.
-    boolean whole =
+    boolean complete =
         store.list(
             path,
-            most,
+            maxNames,
             (name, found) -> {
               if (isFileName(name)) {
                 names.put(
@@ -214,8 +214,8 @@ public final class BucketTree implements FileTree, AutoCloseable {
                 stored.accept(name, found);
               }
             });
-    names.putAll(own);
-    return whole ? Optional.of(names) : Optional.empty();
+    names.putAll(localNames);
+    return complete ? Optional.of(names) : Optional.empty();
   }
 
   /// Returns whether a segment of a key is valid as a file or folder name.
@@ -271,11 +271,11 @@ public final class BucketTree implements FileTree, AutoCloseable {
   }
 
   @Override
-  public Handle openToWrite(String path, boolean emptied) {
+  public Handle openToWrite(String path, boolean truncate) {
     store.requireWritable(path);
     return open(
         path,
-        (file, wasOpen) -> new FileHandles.Writing(file, local, file.addWriter(emptied, wasOpen)));
+        (file, wasOpen) -> new FileHandles.Writing(file, local, file.addWriter(truncate, wasOpen)));
   }
 
   @Override
@@ -285,7 +285,7 @@ public final class BucketTree implements FileTree, AutoCloseable {
     try {
       Handle handle = new FileHandles.Writing(file, local, file.addWriter(true, false));
       times.added(path);
-      creations.accept(path);
+      createListener.accept(path);
       return handle;
     } catch (RuntimeException e) {
       local.release(file);
@@ -338,7 +338,7 @@ public final class BucketTree implements FileTree, AutoCloseable {
 
   @Override
   public void makeLink(String path, String target) {
-    if (target.indexOf(StoredFolder.UNDECODED) >= 0) {
+    if (target.indexOf(StoredFolder.REPLACEMENT_CHARACTER) >= 0) {
       throw EILSEQ.errnoException();
     }
     byte[] bytes = target.getBytes(UTF_8);
@@ -487,8 +487,8 @@ public final class BucketTree implements FileTree, AutoCloseable {
     UnaryOperator<String> moved = path -> to + path.substring(from.length());
     files.forEach(file -> store.key(moved.apply(store.path(file))));
     for (Found.File file : files) {
-      Found.File there = store.move(file, moved.apply(store.path(file)));
-      local.file(store.path(file)).ifPresent(open -> open.copied(there));
+      Found.File movedFile = store.move(file, moved.apply(store.path(file)));
+      local.file(store.path(file)).ifPresent(open -> open.copied(movedFile));
     }
   }
 

@@ -42,14 +42,14 @@ public final class Deadline implements AutoCloseable {
     }
   }
 
-  private final Duration silence;
+  private final Duration idleTimeout;
   private final Clock clock;
   private final Set<Call<?>> calls = ConcurrentHashMap.newKeySet();
   private volatile boolean closed;
 
-  /// Creates a deadline that abandons a call once it has made no progress for `silence`.
-  public Deadline(Duration silence, Clock clock) {
-    this.silence = silence;
+  /// Creates a deadline that abandons a call once it has made no progress for `idleTimeout`.
+  public Deadline(Duration idleTimeout, Clock clock) {
+    this.idleTimeout = idleTimeout;
     this.clock = clock;
   }
 
@@ -68,7 +68,7 @@ public final class Deadline implements AutoCloseable {
     calls.add(call);
     if (closed) {
       calls.remove(call);
-      throw ended(what);
+      throw mountStoppedError(what);
     }
     Thread.ofVirtual().name("mount-call").start(() -> call.run(work));
     return call.await();
@@ -78,10 +78,10 @@ public final class Deadline implements AutoCloseable {
   @Override
   public void close() {
     closed = true;
-    calls.forEach(call -> call.result.completeExceptionally(ended(call.what)));
+    calls.forEach(call -> call.result.completeExceptionally(mountStoppedError(call.what)));
   }
 
-  private static MillraceException ended(String what) {
+  private static MillraceException mountStoppedError(String what) {
     return new MillraceException(
         ErrorCode.CANCELLED, what + ": the mount has stopped: mount it again");
   }
@@ -119,12 +119,12 @@ public final class Deadline implements AutoCloseable {
           return result.get(leftNanos(), TimeUnit.NANOSECONDS);
         } catch (TimeoutException e) {
           if (leftNanos() <= 0) {
-            result.completeExceptionally(silent());
+            result.completeExceptionally(timeoutError());
           }
         } catch (InterruptedException e) {
           Thread.currentThread().interrupt();
-          result.completeExceptionally(ended(what));
-          throw ended(what);
+          result.completeExceptionally(mountStoppedError(what));
+          throw mountStoppedError(what);
         } catch (ExecutionException e) {
           throw e.getCause() instanceof RuntimeException failure
               ? failure
@@ -134,14 +134,14 @@ public final class Deadline implements AutoCloseable {
     }
 
     private long leftNanos() {
-      return silence.toNanos() - (clock.nanoTime() - progressNanos);
+      return idleTimeout.toNanos() - (clock.nanoTime() - progressNanos);
     }
 
-    private MillraceException silent() {
+    private MillraceException timeoutError() {
       return new MillraceException(
           ErrorCode.TIMEOUT,
           "%s: the store has not responded for %s ms: check the node and the network, then try again"
-              .formatted(what, silence.toMillis()));
+              .formatted(what, idleTimeout.toMillis()));
     }
   }
 }

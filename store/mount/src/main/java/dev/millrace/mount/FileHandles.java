@@ -39,7 +39,7 @@ final class FileHandles {
     private final OpenFile file;
     private final LocalNames local;
     private final long generation;
-    private volatile boolean wrote;
+    private volatile boolean hasWritten;
 
     /// @param generation identifies the file version that this handle writes to, as returned by
     ///   [OpenFile#addWriter]
@@ -88,10 +88,10 @@ final class FileHandles {
     }
 
     private void change(Runnable change) {
-      if (!file.runIn(generation, change)) {
+      if (!file.runIfGenerationCurrent(generation, change)) {
         throw ESTALE.errnoException();
       }
-      wrote = true;
+      hasWritten = true;
     }
 
     @Override
@@ -107,7 +107,7 @@ final class FileHandles {
     /// Saves the file. Every handle that has written gets an error after a conflict, even if
     /// another process's `close` detected it.
     private void save(Runnable save) {
-      if (!file.runIn(generation, save) && wrote) {
+      if (!file.runIfGenerationCurrent(generation, save) && hasWritten) {
         throw ESTALE.errnoException();
       }
     }

@@ -27,8 +27,8 @@ public interface FileTree {
     throw EINVAL.errnoException();
   }
 
-  /// Opens a file for writing. If `emptied` is true, the file is truncated, as with `O_TRUNC`.
-  default Handle openToWrite(String path, boolean emptied) {
+  /// Opens a file for writing. If `truncate` is true, the file is truncated, as with `O_TRUNC`.
+  default Handle openToWrite(String path, boolean truncate) {
     throw EROFS.errnoException();
   }
 

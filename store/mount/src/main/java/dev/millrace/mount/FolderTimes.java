@@ -98,7 +98,7 @@ final class FolderTimes {
   Instant current(String folder, Supplier<Optional<Contents>> listing) {
     State before = state(folder);
     if (clock.nanoTime() - before.dueNanos() >= 0) {
-      compare(folder, before, listing.get());
+      updateFromListing(folder, before, listing.get());
     }
     return lastKnown(folder);
   }
@@ -107,13 +107,14 @@ final class FolderTimes {
     return state(folder).time();
   }
 
-  private synchronized void compare(String folder, State before, Optional<Contents> contents) {
+  private synchronized void updateFromListing(
+      String folder, State before, Optional<Contents> contents) {
     if (!lastKnown(folder).equals(before.time())) {
       return; // The listing may predate a concurrent change.
     }
     Optional<Set<String>> names = contents.map(Contents::names);
     Optional<Long> sum = names.map(all -> all.stream().mapToLong(TreePaths::hash).sum());
-    Duration kept =
+    Duration validFor =
         names
             .map(all -> KEPT_PER_PAGE.multipliedBy(1L + all.size() / Limits.PAGE_ENTRIES))
             .orElse(KEPT_IF_TOO_LARGE);
@@ -121,24 +122,24 @@ final class FolderTimes {
     if (derived && contents.isPresent()) {
       time = derive(contents.get(), sum.orElseThrow());
     } else {
-      time = before.sum().isEmpty() || before.sum().equals(sum) ? before.time() : next();
+      time = before.sum().isEmpty() || before.sum().equals(sum) ? before.time() : nextUniqueTime();
     }
-    folders.put(folder, new State(time, sum, clock.nanoTime() + kept.toNanos()));
+    folders.put(folder, new State(time, sum, clock.nanoTime() + validFor.toNanos()));
   }
 
   /// Records that this mount created a name.
   void added(String path) {
-    update(TreePaths.parent(path), next(), TreePaths.hash(TreePaths.last(path)));
+    update(TreePaths.parent(path), nextUniqueTime(), TreePaths.hash(TreePaths.last(path)));
   }
 
   /// Records that this mount removed a name.
   void removed(String path) {
-    update(TreePaths.parent(path), next(), -TreePaths.hash(TreePaths.last(path)));
+    update(TreePaths.parent(path), nextUniqueTime(), -TreePaths.hash(TreePaths.last(path)));
   }
 
   /// Records that this mount put a different folder at a path.
   synchronized void replaced(String folder) {
-    folders.put(folder, new State(next(), Optional.empty(), clock.nanoTime()));
+    folders.put(folder, new State(nextUniqueTime(), Optional.empty(), clock.nanoTime()));
   }
 
   void set(String folder, Instant time) {
@@ -158,7 +159,7 @@ final class FolderTimes {
 
   /// Returns a time that is later than any returned before, so that no two changes get the same
   /// time.
-  private synchronized Instant next() {
+  private synchronized Instant nextUniqueTime() {
     Instant now = Instant.ofEpochMilli(clock.currentMillis());
     latest = now.isAfter(latest) ? now : latest.plus(1, ChronoUnit.MICROS);
     return latest;

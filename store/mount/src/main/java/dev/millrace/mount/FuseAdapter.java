@@ -54,8 +54,8 @@ final class FuseAdapter implements FuseOperations {
   private final FileTree tree;
   private final boolean writable;
   private final InodeNumbers inodes;
-  private final org.cryptomator.jfuse.api.Errno numbers;
-  private final Consumer<MillraceException> failures;
+  private final org.cryptomator.jfuse.api.Errno errnoValues;
+  private final Consumer<MillraceException> onFailure;
   private final Owner owner;
   private final Map<Long, Handle> handles = new ConcurrentHashMap<>();
   private final AtomicLong lastHandle = new AtomicLong();
@@ -64,14 +64,14 @@ final class FuseAdapter implements FuseOperations {
       FileTree tree,
       boolean writable,
       Owner owner,
-      org.cryptomator.jfuse.api.Errno numbers,
-      Consumer<MillraceException> failures) {
+      org.cryptomator.jfuse.api.Errno errnoValues,
+      Consumer<MillraceException> onFailure) {
     this.tree = tree;
     this.writable = writable;
     this.owner = owner;
     this.inodes = new InodeNumbers(tree);
-    this.numbers = numbers;
-    this.failures = failures;
+    this.errnoValues = errnoValues;
+    this.onFailure = onFailure;
   }
 
   boolean hasOpenFiles() {
@@ -80,7 +80,7 @@ final class FuseAdapter implements FuseOperations {
 
   @Override
   public org.cryptomator.jfuse.api.Errno errno() {
-    return numbers;
+    return errnoValues;
   }
 
   @Override
@@ -121,9 +121,9 @@ final class FuseAdapter implements FuseOperations {
         () -> {
           boolean byHandle = file != null && path.equals(NO_PATH);
           Entry entry =
-              byHandle ? handle(Objects.requireNonNull(file)).stat() : tree.stat(inner(path));
+              byHandle ? handle(Objects.requireNonNull(file)).stat() : tree.stat(treePath(path));
           if (writable && !byHandle) {
-            NativeFields.setInode(stat, inodes.of(inner(path)));
+            NativeFields.setInode(stat, inodes.of(treePath(path)));
           }
           stat.setMode(type(entry.kind()) | entry.mode());
           stat.setNLink((short) Math.min(Short.MAX_VALUE, entry.links()));
@@ -152,7 +152,7 @@ final class FuseAdapter implements FuseOperations {
     return run(
         path,
         () -> {
-          String folder = inner(path);
+          String folder = treePath(path);
           Map<String, Entry.Kind> names = tree.list(folder);
           fill(filler, ".", folder, Entry.Kind.FOLDER);
           fill(filler, "..", TreePaths.parent(folder), Entry.Kind.FOLDER);
@@ -178,30 +178,34 @@ final class FuseAdapter implements FuseOperations {
     return run(
         path,
         () -> {
-          byte[] leadsTo = tree.readLink(inner(path));
+          byte[] leadsTo = tree.readLink(treePath(path));
           target.put(leadsTo, 0, Math.min(leadsTo.length, target.remaining() - 1)).put((byte) 0);
         });
   }
 
   @Override
   public int open(String path, FileInfo file) {
-    Set<StandardOpenOption> how = file.getOpenFlags();
-    boolean emptied = how.contains(StandardOpenOption.TRUNCATE_EXISTING);
-    boolean writes = emptied || how.contains(StandardOpenOption.WRITE);
+    Set<StandardOpenOption> openFlags = file.getOpenFlags();
+    boolean truncate = openFlags.contains(StandardOpenOption.TRUNCATE_EXISTING);
+    boolean writes = truncate || openFlags.contains(StandardOpenOption.WRITE);
     return run(
         path,
         () ->
-            keep(
-                writes ? tree.openToWrite(inner(path), emptied) : tree.openToRead(inner(path)),
+            registerHandle(
+                writes
+                    ? tree.openToWrite(treePath(path), truncate)
+                    : tree.openToRead(treePath(path)),
                 file));
   }
 
   @Override
   public int create(String path, int mode, FileInfo file) {
-    return run(path, () -> keep(tree.create(inner(path), mode & FileAttributes.MODE_BITS), file));
+    return run(
+        path,
+        () -> registerHandle(tree.create(treePath(path), mode & FileAttributes.MODE_BITS), file));
   }
 
-  private void keep(Handle handle, FileInfo file) {
+  private void registerHandle(Handle handle, FileInfo file) {
     long number = lastHandle.incrementAndGet();
     handles.put(number, handle);
     file.setFh(number);
@@ -266,7 +270,7 @@ final class FuseAdapter implements FuseOperations {
   @Override
   public int truncate(String path, long sizeBytes, @Nullable FileInfo file) {
     return file == null
-        ? run(path, () -> tree.truncate(inner(path), sizeBytes))
+        ? run(path, () -> tree.truncate(treePath(path), sizeBytes))
         : run(path, () -> handle(file).resize(sizeBytes));
   }
 
@@ -283,7 +287,7 @@ final class FuseAdapter implements FuseOperations {
 
   @Override
   public int chmod(String path, int mode, @Nullable FileInfo file) {
-    return run(path, () -> tree.setMode(inner(path), mode & FileAttributes.MODE_BITS));
+    return run(path, () -> tree.setMode(treePath(path), mode & FileAttributes.MODE_BITS));
   }
 
   /// Accepts only calls that leave the owner unchanged, because the store doesn't record owners.
@@ -298,20 +302,21 @@ final class FuseAdapter implements FuseOperations {
   @Override
   public int utimens(String path, TimeSpec read, TimeSpec modified, @Nullable FileInfo file) {
     return run(
-        path, () -> modified.getOptional().ifPresent(time -> tree.setModified(inner(path), time)));
+        path,
+        () -> modified.getOptional().ifPresent(time -> tree.setModified(treePath(path), time)));
   }
 
   @Override
   public int symlink(String target, String path) {
-    return run(path, () -> tree.makeLink(inner(path), target));
+    return run(path, () -> tree.makeLink(treePath(path), target));
   }
 
   int hardLink(String from, String to) {
     return run(
         to,
         () -> {
-          tree.duplicate(inner(from), inner(to));
-          inodes.linked(inner(from), inner(to));
+          tree.duplicate(treePath(from), treePath(to));
+          inodes.linked(treePath(from), treePath(to));
         });
   }
 
@@ -330,7 +335,7 @@ final class FuseAdapter implements FuseOperations {
   }
 
   private int make(String path, Entry.Kind kind, int mode) {
-    return run(path, () -> tree.make(inner(path), kind, mode & FileAttributes.MODE_BITS));
+    return run(path, () -> tree.make(treePath(path), kind, mode & FileAttributes.MODE_BITS));
   }
 
   @Override
@@ -338,8 +343,8 @@ final class FuseAdapter implements FuseOperations {
     return run(
         path,
         () -> {
-          tree.removeFolder(inner(path));
-          inodes.removed(inner(path));
+          tree.removeFolder(treePath(path));
+          inodes.removed(treePath(path));
         });
   }
 
@@ -348,8 +353,8 @@ final class FuseAdapter implements FuseOperations {
     return run(
         path,
         () -> {
-          tree.remove(inner(path));
-          inodes.removed(inner(path));
+          tree.remove(treePath(path));
+          inodes.removed(treePath(path));
         });
   }
 
@@ -362,11 +367,11 @@ final class FuseAdapter implements FuseOperations {
         from,
         () -> {
           if (HIDDEN.matcher(to).matches()) {
-            tree.removeOpen(inner(from), inner(to));
+            tree.removeOpen(treePath(from), treePath(to));
           } else {
-            tree.rename(inner(from), inner(to));
+            tree.rename(treePath(from), treePath(to));
           }
-          inodes.renamed(inner(from), inner(to));
+          inodes.renamed(treePath(from), treePath(to));
         });
   }
 
@@ -385,7 +390,7 @@ final class FuseAdapter implements FuseOperations {
         });
   }
 
-  private static String inner(String path) {
+  private static String treePath(String path) {
     if (path.equals(NO_PATH)) {
       throw ESTALE.errnoException();
     }
@@ -408,10 +413,10 @@ final class FuseAdapter implements FuseOperations {
     } catch (Errno.ErrnoException e) {
       return -e.errno().number();
     } catch (MillraceException e) {
-      failures.accept(e);
+      onFailure.accept(e);
       return -Errno.of(e.code()).number();
     } catch (RuntimeException | Error e) {
-      failures.accept(
+      onFailure.accept(
           new MillraceException(
               ErrorCode.BUG, "'" + Text.printable(path) + "': " + e + ": please report it", e));
       return -EIO.number();

@@ -64,11 +64,11 @@ final class FuseDevice implements AutoCloseable {
               open.invokeExact(
                   arena.allocateFrom(point.path().toString()), arena.allocateFrom(options));
     } catch (Throwable e) {
-      throw FuseLibrary.missing(
+      throw FuseLibrary.unsupportedError(
           library + " is unusable (" + e + ")", "install libfuse 3.3 or later");
     }
     if (descriptor < 0) {
-      throw FuseLibrary.missing(
+      throw FuseLibrary.unsupportedError(
           "the mount on " + point + " was refused",
           "use a folder that you own; a container or service also needs permission to mount");
     }

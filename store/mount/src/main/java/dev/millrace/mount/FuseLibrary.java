@@ -23,7 +23,7 @@ final class FuseLibrary {
   static final int THREADS = 128;
 
   /// The first libfuse version (3.12) that limits the number of threads, by default to 10.
-  private static final int LIMITS_THREADS = 312;
+  private static final int FIRST_VERSION_WITH_THREAD_LIMIT = 312;
 
   private static final Path DEVICE = Path.of("/dev/fuse");
   private static final String INSTALL = "install the package fuse3";
@@ -45,7 +45,7 @@ final class FuseLibrary {
       builder.setLibraryPath(library.toString());
       return builder;
     } catch (UnsupportedOperationException e) {
-      throw missing("this kind of processor is not supported", "use x86-64 or AArch64");
+      throw unsupportedError("this kind of processor is not supported", "use x86-64 or AArch64");
     }
   }
 
@@ -54,19 +54,19 @@ final class FuseLibrary {
   /// @throws MillraceException UNSUPPORTED
   static Path usableLibrary() {
     if (!System.getProperty("os.name", "").equals("Linux")) {
-      throw missing("this system is not Linux", "use 'millrace sync'");
+      throw unsupportedError("this system is not Linux", "use 'millrace sync'");
     }
     if (!Files.exists(DEVICE)) {
-      throw missing(
+      throw unsupportedError(
           "there is no " + DEVICE, "run 'modprobe fuse', or give the container that device");
     }
     if (!Files.isWritable(DEVICE)) {
-      throw missing("this user may not open " + DEVICE, "as root, set its mode to 0666");
+      throw unsupportedError("this user may not open " + DEVICE, "as root, set its mode to 0666");
     }
     if (!ProcessUser.isRoot()
         && Stream.of("/usr/bin", "/bin", "/usr/local/bin")
             .noneMatch(folder -> Files.isExecutable(Path.of(folder, "fusermount3")))) {
-      throw missing("fusermount3 is not installed", INSTALL);
+      throw unsupportedError("fusermount3 is not installed", INSTALL);
     }
     return library();
   }
@@ -79,7 +79,7 @@ final class FuseLibrary {
         .flatMap(folder -> NAMES.stream().map(folder::resolve))
         .filter(Files::isReadable)
         .findFirst()
-        .orElseThrow(() -> missing("libfuse3 is not installed", INSTALL));
+        .orElseThrow(() -> unsupportedError("libfuse3 is not installed", INSTALL));
   }
 
   /// Returns the mount options that set the number of threads. The library must already be loaded.
@@ -91,12 +91,12 @@ final class FuseLibrary {
                 SymbolLookup.loaderLookup().findOrThrow("fuse_version"),
                 FunctionDescriptor.of(ValueLayout.JAVA_INT));
     return MethodHandleProxies.asInterfaceInstance(IntSupplier.class, version).getAsInt()
-            >= LIMITS_THREADS
+            >= FIRST_VERSION_WITH_THREAD_LIMIT
         ? List.of("max_threads=" + THREADS)
         : List.of();
   }
 
-  static MillraceException missing(String why, String remedy) {
+  static MillraceException unsupportedError(String why, String remedy) {
     return new MillraceException(ErrorCode.UNSUPPORTED, "FUSE: " + why + ": " + remedy);
   }
 }

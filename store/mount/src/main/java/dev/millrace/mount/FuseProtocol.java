@@ -93,8 +93,8 @@ final class FuseProtocol {
   private static final Entry MOUNT_ROOT = new Entry(Entry.Kind.FOLDER, 0, Instant.EPOCH, 0555, 1);
 
   private final Owner owner;
-  private final Consumer<Throwable> bugs;
-  private final Map<String, Integer> numbers = new ConcurrentHashMap<>();
+  private final Consumer<Throwable> onBug;
+  private final Map<String, Integer> treeNumbers = new ConcurrentHashMap<>();
   private final Map<Integer, InodeTree> trees = new ConcurrentHashMap<>();
   private final Map<Long, Handle> files = new ConcurrentHashMap<>();
 
@@ -105,19 +105,19 @@ final class FuseProtocol {
   private final AtomicLong lastHandle = new AtomicLong();
   private volatile boolean directWrites;
 
-  FuseProtocol(Owner owner, Consumer<Throwable> bugs) {
+  FuseProtocol(Owner owner, Consumer<Throwable> onBug) {
     this.owner = owner;
-    this.bugs = bugs;
+    this.onBug = onBug;
   }
 
   void add(String name, InodeTree tree) {
     int number = lastTree.incrementAndGet();
     trees.put(number, tree);
-    numbers.put(name, number);
+    treeNumbers.put(name, number);
   }
 
   void remove(String name) {
-    Optional.ofNullable(numbers.remove(name)).ifPresent(trees::remove);
+    Optional.ofNullable(treeNumbers.remove(name)).ifPresent(trees::remove);
   }
 
   /// Replaces the request in `buffer` with its response, and returns the response's length, or 0 if
@@ -131,7 +131,7 @@ final class FuseProtocol {
     } catch (Errno.ErrnoException e) {
       error = e.errno().number();
     } catch (RuntimeException | Error e) {
-      bugs.accept(e);
+      onBug.accept(e);
       error = Errno.EIO.number();
     }
     if (opcode == FORGET || opcode == BATCH_FORGET || opcode == INTERRUPT) {
@@ -175,11 +175,11 @@ final class FuseProtocol {
         case ACCESS -> access(in.getInt());
         case STATFS -> FuseMessages.statfsOut(out, inMountRoot() ? 0 : tree().freeBytes());
         case READLINK -> out.put(tree().readLink(inode));
-        case SYMLINK -> entry(tree().makeLink(inode, fileName(in), FuseMessages.text(in)));
+        case SYMLINK -> replyWithEntry(tree().makeLink(inode, fileName(in), FuseMessages.text(in)));
         case MKNOD -> makeSpecial();
-        case MKDIR -> entry(make(Entry.Kind.FOLDER, intAt(0), 8));
+        case MKDIR -> replyWithEntry(make(Entry.Kind.FOLDER, intAt(0), 8));
         case CREATE -> create();
-        case LINK -> entry(tree().link(inSameTree(in.getLong()), inode, fileName(in)));
+        case LINK -> replyWithEntry(tree().link(inSameTree(in.getLong()), inode, fileName(in)));
         case UNLINK, RMDIR -> tree().remove(inode, fileName(in));
         case RENAME -> rename(0, 8);
         case RENAME2 -> rename(intAt(8), 16);
@@ -248,10 +248,11 @@ final class FuseProtocol {
       if (!inMountRoot()) {
         tree()
             .lookUp(inode, name)
-            .ifPresentOrElse(this::entry, () -> FuseMessages.entryOut(out, 0, MOUNT_ROOT, owner));
+            .ifPresentOrElse(
+                this::replyWithEntry, () -> FuseMessages.entryOut(out, 0, MOUNT_ROOT, owner));
         return;
       }
-      int number = numbers.getOrDefault(name, 0);
+      int number = treeNumbers.getOrDefault(name, 0);
       InodeTree tree = trees.get(number);
       if (tree == null) {
         throw Errno.ENOENT.errnoException();
@@ -259,7 +260,7 @@ final class FuseProtocol {
       FuseMessages.entryOut(out, nodeId(number, InodeTree.ROOT), tree.stat(InodeTree.ROOT), owner);
     }
 
-    private void entry(Node node) {
+    private void replyWithEntry(Node node) {
       FuseMessages.entryOut(out, nodeId(treeNumber(nodeId), node.number()), node.entry(), owner);
     }
 
@@ -284,23 +285,23 @@ final class FuseProtocol {
     /// Handles SETATTR. The numeric offsets are those of `struct fuse_setattr_in`.
     private void setAttributes() {
       InodeTree tree = tree();
-      int given = intAt(0);
-      if (((given & FATTR_UID) != 0 && intAt(76) != owner.user())
-          || ((given & FATTR_GID) != 0 && intAt(80) != owner.group())) {
+      int validFields = intAt(0);
+      if (((validFields & FATTR_UID) != 0 && intAt(76) != owner.user())
+          || ((validFields & FATTR_GID) != 0 && intAt(80) != owner.group())) {
         throw Errno.EPERM.errnoException();
       }
-      if ((given & FATTR_SIZE) != 0) {
-        if ((given & FATTR_FH) == 0) {
+      if ((validFields & FATTR_SIZE) != 0) {
+        if ((validFields & FATTR_FH) == 0) {
           tree.requireAccess(inode, InodeTree.WRITE);
         }
         tree.resize(inode, longAt(16));
       }
-      if ((given & FATTR_MODE) != 0) {
+      if ((validFields & FATTR_MODE) != 0) {
         tree.setMode(inode, intAt(68) & MODE_BITS);
       }
-      if ((given & FATTR_MTIME_NOW) != 0) {
+      if ((validFields & FATTR_MTIME_NOW) != 0) {
         tree.setModified(inode, Optional.empty());
-      } else if ((given & FATTR_MTIME) != 0) {
+      } else if ((validFields & FATTR_MTIME) != 0) {
         // The store keeps times as nanoseconds in 64 bits. Local file systems clamp them too.
         long limit = Long.MAX_VALUE / 1_000_000_000 - 1;
         long seconds = Math.clamp(longAt(40), -limit, limit);
@@ -327,7 +328,7 @@ final class FuseProtocol {
       int mode = intAt(0);
       for (Entry.Kind kind : List.of(Entry.Kind.FILE, Entry.Kind.PIPE, Entry.Kind.SOCKET)) {
         if (FuseMessages.type(kind) == (mode & FuseMessages.TYPE_BITS)) {
-          entry(make(kind, mode, 16));
+          replyWithEntry(make(kind, mode, 16));
           return;
         }
       }
@@ -338,7 +339,7 @@ final class FuseProtocol {
       int flags = intAt(0);
       Node node = make(Entry.Kind.FILE, intAt(4), 16);
       Handle file = tree().open(node.number(), false);
-      entry(node);
+      replyWithEntry(node);
       opened(file, flags);
     }
 
@@ -351,11 +352,11 @@ final class FuseProtocol {
     }
 
     private void open(int flags) {
-      boolean emptied = (flags & O_TRUNC) != 0;
+      boolean truncate = (flags & O_TRUNC) != 0;
       boolean reads = (flags & O_ACCMODE) != O_WRONLY && (flags & FMODE_EXEC) == 0;
-      boolean writes = (flags & O_ACCMODE) != O_RDONLY || emptied;
+      boolean writes = (flags & O_ACCMODE) != O_RDONLY || truncate;
       tree().requireAccess(inode, (reads ? InodeTree.READ : 0) | (writes ? InodeTree.WRITE : 0));
-      opened(tree().open(inode, emptied), flags);
+      opened(tree().open(inode, truncate), flags);
     }
 
     /// Registers an open file, and writes its handle to the response. A file that is open only for

@@ -29,6 +29,7 @@ public final class InodeMount implements AutoCloseable {
 
   /// A helper process that unmounts the folder if this process dies.
   private final Process guard;
+
   private final AtomicInteger threads = new AtomicInteger();
   private final AtomicInteger idleThreads = new AtomicInteger();
 
@@ -43,14 +44,14 @@ public final class InodeMount implements AutoCloseable {
   /// programs run as another user, so the mount's parent folder must keep all other users out.
   ///
   /// @param owner supplies the owner of all files; called only if FUSE is available
-  /// @param bugs receives unexpected exceptions from the trees, on any thread
+  /// @param onBug receives unexpected exceptions from the trees, on any thread
   /// @throws MillraceException UNSUPPORTED if FUSE does not work here; PRECONDITION_FAILED or
   ///   IO_ERROR if the folder is unusable
   public static InodeMount start(
-      MountPoint point, Supplier<Owner> owner, Consumer<Throwable> bugs) {
+      MountPoint point, Supplier<Owner> owner, Consumer<Throwable> onBug) {
     Path library = FuseLibrary.usableLibrary();
     point.prepare();
-    var protocol = new FuseProtocol(owner.get(), bugs);
+    var protocol = new FuseProtocol(owner.get(), onBug);
     String options =
         "rw,nosuid,nodev,fsname=millrace,subtype="
             + MountPoint.SUBTYPE
@@ -107,11 +108,12 @@ public final class InodeMount implements AutoCloseable {
           addThread();
         }
         int responseLength = protocol.handle(buffer.clear().limit(length));
-        boolean surplus = idleThreads.getAndUpdate(InodeMount::oneMoreIdle) == MAX_IDLE_THREADS;
+        boolean tooManyIdleThreads =
+            idleThreads.getAndUpdate(InodeMount::oneMoreIdle) == MAX_IDLE_THREADS;
         if (responseLength > 0) {
           device.send(memory, responseLength);
         }
-        if (surplus) {
+        if (tooManyIdleThreads) {
           return;
         }
       }

@@ -17,7 +17,7 @@ final class InodeNumbers {
 
   private final FileTree tree;
   private final AtomicLong lastFresh = new AtomicLong(ROOT);
-  private final LruMap<Long, Long> bySlot = new LruMap<>(MAX_CHANGES);
+  private final LruMap<Long, Long> overrides = new LruMap<>(MAX_CHANGES);
 
   /// The source path of each hard link, keyed by the link's own inode number.
   private final LruMap<Long, String> linkSources = new LruMap<>(MAX_CHANGES);
@@ -29,16 +29,16 @@ final class InodeNumbers {
   /// Returns a path's inode number. A hard link shares its source's number until either of them
   /// changes.
   long of(String path) {
-    long own = own(path);
+    long own = numberIgnoringLinks(path);
     Optional<String> source = linkSources.get(own);
-    if (source.isPresent() && areAlike(source.get(), path)) {
-      return own(source.get());
+    if (source.isPresent() && haveSameAttributes(source.get(), path)) {
+      return numberIgnoringLinks(source.get());
     }
     linkSources.remove(own);
     return own;
   }
 
-  private boolean areAlike(String one, String other) {
+  private boolean haveSameAttributes(String one, String other) {
     try {
       return tree.stat(one).equals(tree.stat(other));
     } catch (Errno.ErrnoException _) {
@@ -47,28 +47,29 @@ final class InodeNumbers {
   }
 
   void linked(String from, String to) {
-    linkSources.put(own(to), linkSources.get(own(from)).orElse(from));
+    linkSources.put(
+        numberIgnoringLinks(to), linkSources.get(numberIgnoringLinks(from)).orElse(from));
   }
 
   void renamed(String from, String to) {
-    bySlot.put(slot(to), own(from));
+    overrides.put(slot(to), numberIgnoringLinks(from));
     removed(from);
   }
 
   /// Records a removal, so that the next file with this name gets a different number.
   void removed(String path) {
-    bySlot.put(slot(path), lastFresh.incrementAndGet());
+    overrides.put(slot(path), lastFresh.incrementAndGet());
   }
 
-  private long own(String path) {
+  private long numberIgnoringLinks(String path) {
     if (path.isEmpty()) {
       return ROOT;
     }
     long slot = slot(path);
-    return bySlot.get(slot).orElse(slot);
+    return overrides.get(slot).orElse(slot);
   }
 
   private long slot(String path) {
-    return TreePaths.hash(own(TreePaths.parent(path)) + "/" + TreePaths.last(path));
+    return TreePaths.hash(numberIgnoringLinks(TreePaths.parent(path)) + "/" + TreePaths.last(path));
   }
 }

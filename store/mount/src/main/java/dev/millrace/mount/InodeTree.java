@@ -41,8 +41,8 @@ public interface InodeTree {
   /// Fails unless the owner has these permissions, which combine [#READ], [#WRITE] and [#EXECUTE].
   void requireAccess(int inode, int permissions);
 
-  /// Opens a file. If `emptied` is true, the file is truncated, as with `O_TRUNC`.
-  FileTree.Handle open(int file, boolean emptied);
+  /// Opens a file. If `truncate` is true, the file is truncated, as with `O_TRUNC`.
+  FileTree.Handle open(int file, boolean truncate);
 
   /// Creates a file, folder, named pipe or socket.
   Node make(int folder, String name, Entry.Kind kind, int mode);

@@ -21,7 +21,7 @@ final class LookupCache {
   private LruMap<String, Entry> names = new LruMap<>(MAX_NAMES);
 
   @GuardedBy("this")
-  private long changes;
+  private long changeCount;
 
   LookupCache(Clock clock) {
     this.clock = clock;
@@ -37,12 +37,12 @@ final class LookupCache {
   /// Returns a change counter to pass to [#put]. Read it before querying the store, so that `put`
   /// can discard a result that a concurrent change has made stale.
   synchronized long stamp() {
-    return changes;
+    return changeCount;
   }
 
   /// Caches a lookup result, unless this mount has changed anything since `stamp` was taken.
   synchronized void put(String path, Found found, long stamp) {
-    if (stamp == changes && !(found instanceof Found.Nothing)) {
+    if (stamp == changeCount && !(found instanceof Found.Nothing)) {
       names.put(path, new Entry(found, clock.nanoTime()));
     } else {
       names.remove(path);
@@ -51,12 +51,12 @@ final class LookupCache {
 
   /// Invalidates a path after this mount has changed it.
   synchronized void forget(String path) {
-    changes++;
+    changeCount++;
     names.remove(path);
   }
 
   synchronized void forgetAll() {
-    changes++;
+    changeCount++;
     names = new LruMap<>(MAX_NAMES);
   }
 }

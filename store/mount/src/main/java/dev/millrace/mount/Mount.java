@@ -58,12 +58,12 @@ public final class Mount implements AutoCloseable {
   /// Mounts a tree, and returns once programs can use the folder. Creates the folder if it is
   /// missing.
   ///
-  /// @param failures receives, on any thread, the store errors that programs encounter
+  /// @param onFailure receives, on any thread, the store errors that programs encounter
   /// @throws MillraceException UNSUPPORTED if FUSE does not work here; PRECONDITION_FAILED or
   ///   IO_ERROR if the folder is unusable
   public static Mount start(
-      FileTree tree, MountPoint point, Use use, Consumer<MillraceException> failures) {
-    return start(tree, point, use, Owner::ofThisProcess, failures);
+      FileTree tree, MountPoint point, Use use, Consumer<MillraceException> onFailure) {
+    return start(tree, point, use, Owner::ofThisProcess, onFailure);
   }
 
   /// Mounts a tree whose files belong to `owner`. The supplier is called only if FUSE is available.
@@ -72,11 +72,11 @@ public final class Mount implements AutoCloseable {
       MountPoint point,
       Use use,
       Supplier<Owner> owner,
-      Consumer<MillraceException> failures) {
+      Consumer<MillraceException> onFailure) {
     FuseBuilder builder = FuseLibrary.builder();
     point.prepare();
     boolean writable = use == Use.WRITING;
-    FuseAdapter adapter = new FuseAdapter(tree, writable, owner.get(), builder.errno(), failures);
+    FuseAdapter adapter = new FuseAdapter(tree, writable, owner.get(), builder.errno(), onFailure);
     Process guard = point.startGuard();
     try {
       Fuse fuse = builder.build(adapter);
@@ -87,7 +87,7 @@ public final class Mount implements AutoCloseable {
       return new Mount(point, adapter, fuse, guard);
     } catch (FuseMountFailedException | IllegalArgumentException | LinkageError e) {
       guard.destroyForcibly();
-      throw FuseLibrary.missing(
+      throw FuseLibrary.unsupportedError(
           "the mount on " + point + " was refused (" + e.getMessage() + ")",
           "use a folder that you own; a container or service also needs permission to mount");
     }
@@ -121,11 +121,11 @@ public final class Mount implements AutoCloseable {
     } else {
       guard.destroyForcibly();
     }
-    Thread ending = Thread.ofPlatform().daemon().name("mount-end").start(this::endLibrary);
+    Thread ending = Thread.ofPlatform().daemon().name("mount-end").start(this::stopLibfuse);
     Waits.uninterrupted(() -> ending.join(END_WAIT));
   }
 
-  private void endLibrary() {
+  private void stopLibfuse() {
     try {
       fuse.close();
     } catch (TimeoutException | IllegalStateException e) {

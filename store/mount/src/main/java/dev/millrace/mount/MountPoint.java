@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 public final class MountPoint {
   static final String SUBTYPE = "millrace";
 
-  private static final Path TABLE = Path.of("/proc/self/mountinfo");
+  private static final Path MOUNT_TABLE = Path.of("/proc/self/mountinfo");
 
   /// The index of the mount point among the fields of a line in `/proc/self/mountinfo`. See
   /// `proc_pid_mountinfo(5)`.
@@ -30,7 +30,7 @@ public final class MountPoint {
 
   /// A shell script that waits for its standard input to close, and then unmounts. It ignores the
   /// signals that stop its parent.
-  private static final String UNMOUNT =
+  private static final String UNMOUNT_SCRIPT =
       "trap '' HUP INT TERM; read -r _; fusermount3 -uzq -- \"$1\" || umount -l -- \"$1\"";
 
   private final Path path;
@@ -84,7 +84,7 @@ public final class MountPoint {
             .replace("\t", "\\011")
             .replace("\n", "\\012");
     try {
-      return Stream.of(new String(Files.readAllBytes(TABLE), UTF_8).split("\n", -1))
+      return Stream.of(new String(Files.readAllBytes(MOUNT_TABLE), UTF_8).split("\n", -1))
           .filter(line -> line.contains(" - fuse." + SUBTYPE + " "))
           .map(line -> line.split(" ", -1))
           .filter(fields -> fields[PATH_FIELD].equals(escaped))
@@ -108,15 +108,15 @@ public final class MountPoint {
   void prepare() {
     removeDeadMount();
     if (mounted()) {
-      throw unfit("it is already mounted", "unmount it first with 'fusermount3 -u DIR'");
+      throw unusableError("it is already mounted", "unmount it first with 'fusermount3 -u DIR'");
     }
     try (Stream<Path> inside = Files.list(Files.createDirectories(path))) {
       if (inside.findAny().isPresent()) {
-        throw unfit(
+        throw unusableError(
             "it contains files that the mount would hide", "specify an empty or new folder");
       }
     } catch (FileAlreadyExistsException e) {
-      throw unfit("it is not a folder", "specify an empty or new folder");
+      throw unusableError("it is not a folder", "specify an empty or new folder");
     } catch (IOException e) {
       throw failed(e);
     }
@@ -127,7 +127,8 @@ public final class MountPoint {
   /// and sockets open.
   Process startGuard() {
     try {
-      return new ProcessBuilder("/bin/sh", "-c", UNMOUNT, "millrace-unmount", path.toString())
+      return new ProcessBuilder(
+              "/bin/sh", "-c", UNMOUNT_SCRIPT, "millrace-unmount", path.toString())
           .directory(Path.of("/").toFile())
           .redirectOutput(ProcessBuilder.Redirect.DISCARD)
           .redirectError(ProcessBuilder.Redirect.DISCARD)
@@ -147,7 +148,7 @@ public final class MountPoint {
     Waits.uninterrupted(guard::waitFor);
   }
 
-  private MillraceException unfit(String why, String remedy) {
+  private MillraceException unusableError(String why, String remedy) {
     return new MillraceException(ErrorCode.PRECONDITION_FAILED, this + ": " + why + ": " + remedy);
   }
 

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 /// and after a conflict. This starts a new *generation*, and writers from earlier generations can
 /// no longer change the file.
 final class OpenFile {
-  private static final int USUAL_MODE = 0644;
+  private static final int DEFAULT_MODE = 0644;
 
   /// The minimum size for copying by reference. Smaller files are copied byte by byte, because only
   /// a put can reliably detect a conflict.
@@ -76,7 +76,7 @@ final class OpenFile {
 
   /// Whether a program opened this file after the store already had a newer version. Whatever
   /// replaces the file may then be derived from outdated contents, as with `sed -i`.
-  private volatile boolean readOutdated;
+  private volatile boolean readerSawOutdatedVersion;
 
   /// The version that `copy_file_range` is copying into this file, which so far holds a prefix of
   /// it.
@@ -114,7 +114,7 @@ final class OpenFile {
         attributes.link() ? Entry.Kind.LINK : Entry.Kind.FILE,
         sizeBytes,
         attributes.modified().orElseGet(() -> Instant.ofEpochMilli(createdMillis)),
-        attributes.link() ? FileAttributes.MODE_BITS : attributes.mode().orElse(USUAL_MODE),
+        attributes.link() ? FileAttributes.MODE_BITS : attributes.mode().orElse(DEFAULT_MODE),
         1);
   }
 
@@ -152,15 +152,15 @@ final class OpenFile {
   /// Called when another program opens the file for reading. Records whether that program will see
   /// an outdated version.
   void addReader() {
-    String at = path;
+    String currentPath = path;
     Optional<Found.File> before = base;
-    if (at != null
+    if (currentPath != null
         && state == State.STORED
-        && parts.store().find(at) instanceof Found.File newest
+        && parts.store().find(currentPath) instanceof Found.File newest
         && !isBasedOn(newest)
         && state == State.STORED
         && base.equals(before)) {
-      readOutdated = true;
+      readerSawOutdatedVersion = true;
     }
   }
 
@@ -171,13 +171,13 @@ final class OpenFile {
   /// Deletes the file from the store. Programs can still read and write it, but it is never stored
   /// again.
   synchronized void remove() {
-    String at = path;
-    if (at != null && parts.store().find(at) instanceof Found.File stored) {
-      if (readOutdated && !isBasedOn(stored)) {
+    String currentPath = path;
+    if (currentPath != null && parts.store().find(currentPath) instanceof Found.File stored) {
+      if (readerSawOutdatedVersion && !isBasedOn(stored)) {
         throw new MillraceException(
             ErrorCode.INPUT_CHANGED,
             "%s: someone has stored a newer version since it was read here, and that version was kept: close any programs that have it open, then try again"
-                .formatted(parts.store().name(at)));
+                .formatted(parts.store().name(currentPath)));
       }
       if (content instanceof StoredBytes && stored.sizeBytes() > 0) {
         parts.store().retain(stored);
@@ -219,7 +219,7 @@ final class OpenFile {
 
   /// Runs a writer's action and returns true, or returns false if the writer's generation has
   /// ended.
-  synchronized boolean runIn(long writersGeneration, Runnable action) {
+  synchronized boolean runIfGenerationCurrent(long writersGeneration, Runnable action) {
     if (writersGeneration != generation) {
       return false;
     }
@@ -262,35 +262,37 @@ final class OpenFile {
   /// If this file is empty, stores a copy of `source` under its name without transferring the
   /// bytes. Returns whether it did.
   synchronized boolean fill(ObjectRef source) {
-    String at = path;
-    if (at == null || facts.sizeBytes() > 0 || !isBasedOn(parts.store().find(at))) {
+    String currentPath = path;
+    if (currentPath == null
+        || facts.sizeBytes() > 0
+        || !isBasedOn(parts.store().find(currentPath))) {
       return false;
     }
     changed(0, state);
-    show(parts.store().copy(source, at, facts.attributes()));
-    parts.lookupCache().forget(at);
+    switchTo(parts.store().copy(source, currentPath, facts.attributes()));
+    parts.lookupCache().forget(currentPath);
     return true;
   }
 
   /// Switches to the newest stored version, unless the file has unsaved changes. Its writers can
   /// continue, as they can on a local disk after another process has written to the file.
   synchronized void showNewest() {
-    String at = path;
-    if (at != null
+    String currentPath = path;
+    if (currentPath != null
         && state == State.STORED
-        && parts.store().find(at) instanceof Found.File newest) {
-      show(newest);
+        && parts.store().find(currentPath) instanceof Found.File newest) {
+      switchTo(newest);
     }
   }
 
   @GuardedBy("this")
-  private void show(Found.File version) {
+  private void switchTo(Found.File version) {
     base = Optional.of(version);
     setContent(new StoredBytes(parts.store(), parts.cache(), version));
     facts = Attributes.of(version);
     state = State.STORED;
     copySource = null;
-    readOutdated = false;
+    readerSawOutdatedVersion = false;
   }
 
   synchronized void resize(long sizeBytes) {
@@ -311,9 +313,9 @@ final class OpenFile {
     Spool made = new Spool(parts.scratch());
     try {
       ByteBuffer block = ByteBuffer.allocate((int) Math.min(keptBytes, BlockCache.BLOCK_BYTES));
-      for (long at = 0; at < keptBytes; at += block.capacity()) {
-        read(block.clear(), at);
-        made.write(block.flip(), at);
+      for (long currentPath = 0; currentPath < keptBytes; currentPath += block.capacity()) {
+        read(block.clear(), currentPath);
+        made.write(block.flip(), currentPath);
       }
     } catch (RuntimeException e) {
       made.close();
@@ -360,25 +362,25 @@ final class OpenFile {
 
   /// Adds a writer, which starts from the newest version or from other writers' unsaved changes.
   ///
-  /// @param emptied whether to truncate the file
+  /// @param truncate whether to truncate the file
   /// @param wasOpen false if the file has just been looked up
   /// @return the writer's generation
-  synchronized long addWriter(boolean emptied, boolean wasOpen) {
-    String at = path;
+  synchronized long addWriter(boolean truncate, boolean wasOpen) {
+    String currentPath = path;
     boolean abandoned = state == State.FAILED && writers == 0;
     if (wasOpen
-        && at != null
+        && currentPath != null
         && (state == State.STORED || abandoned)
-        && !(emptied && readOutdated)) {
-      Found newest = parts.store().find(at);
+        && !(truncate && readerSawOutdatedVersion)) {
+      Found newest = parts.store().find(currentPath);
       if (abandoned || !isBasedOn(newest)) {
-        moveOnTo(newest);
+        startNewGeneration(newest);
       } else if (newest instanceof Found.File same) {
         copied(same);
         facts = Attributes.of(same);
       }
     }
-    if (emptied || content == null) {
+    if (truncate || content == null) {
       spool(0).resize(0);
       changed(0, State.BEGUN);
     }
@@ -387,7 +389,7 @@ final class OpenFile {
   }
 
   @GuardedBy("this")
-  private void moveOnTo(Found newest) {
+  private void startNewGeneration(Found newest) {
     base = newest instanceof Found.File file ? Optional.of(file) : Optional.empty();
     setContent(base.map(file -> new StoredBytes(parts.store(), parts.cache(), file)).orElse(null));
     facts =
@@ -396,7 +398,7 @@ final class OpenFile {
     base.ifPresent(parts.store()::opened);
     state = State.STORED;
     copySource = null;
-    readOutdated = false;
+    readerSawOutdatedVersion = false;
     generation++;
   }
 
@@ -418,8 +420,8 @@ final class OpenFile {
   /// Stores the file if it has changed. Fails with INPUT_CHANGED when someone else has changed it
   /// too.
   synchronized void store() {
-    String at = path;
-    if (state == State.STORED || at == null || content == null) {
+    String currentPath = path;
+    if (state == State.STORED || currentPath == null || content == null) {
       return;
     }
     state = State.FAILED;
@@ -427,38 +429,44 @@ final class OpenFile {
       Found.File source = copySource;
       if (source != null
           && source.sizeBytes() == facts.sizeBytes()
-          && isBasedOn(parts.store().find(at))) {
-        show(parts.store().copy(source.ref(), at, facts.attributes()));
+          && isBasedOn(parts.store().find(currentPath))) {
+        switchTo(parts.store().copy(source.ref(), currentPath, facts.attributes()));
       } else {
-        commit(at, spool(facts.sizeBytes()));
+        commit(currentPath, spool(facts.sizeBytes()));
       }
     } catch (MillraceException e) {
       throw new MillraceException(
-          e.code(), parts.store().name(at) + " could not be stored: " + e.getMessage(), e);
+          e.code(), parts.store().name(currentPath) + " could not be stored: " + e.getMessage(), e);
     } finally {
-      parts.lookupCache().forget(at);
+      parts.lookupCache().forget(currentPath);
     }
   }
 
   @GuardedBy("this")
-  private void commit(String at, Spool bytes) {
+  private void commit(String currentPath, Spool bytes) {
     StoredFolder store = parts.store();
     try {
       base =
-          Optional.of(store.store(at, base, facts.sizeBytes(), facts.attributes(), bytes::stream));
+          Optional.of(
+              store.store(currentPath, base, facts.sizeBytes(), facts.attributes(), bytes::stream));
       state = State.STORED;
     } catch (MillraceException e) {
       if (e.code() != ErrorCode.PRECONDITION_FAILED) {
         throw e;
       }
-      Found newest = store.find(at);
+      Found newest = store.find(currentPath);
       String remedy = "look at that version";
       if (facts.sizeBytes() > 0) {
-        String aside = store.conflictPath(at);
-        store.store(aside, Optional.empty(), facts.sizeBytes(), facts.attributes(), bytes::stream);
-        remedy = "merge it with yours, which is kept as " + store.name(aside);
+        String conflictCopyPath = store.conflictPath(currentPath);
+        store.store(
+            conflictCopyPath,
+            Optional.empty(),
+            facts.sizeBytes(),
+            facts.attributes(),
+            bytes::stream);
+        remedy = "merge it with yours, which is kept as " + store.name(conflictCopyPath);
       }
-      moveOnTo(newest);
+      startNewGeneration(newest);
       throw new MillraceException(
           ErrorCode.INPUT_CHANGED, "someone else has changed it in the meantime: " + remedy, e);
     }

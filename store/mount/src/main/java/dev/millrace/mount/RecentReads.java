@@ -12,7 +12,7 @@ import java.util.SequencedMap;
 /// so that erasing the original also finds the copy. Thread-safe.
 final class RecentReads {
   private static final int MAX_ENTRIES = 256;
-  private static final int CANDIDATES = 16;
+  private static final int MAX_CANDIDATES = 16;
 
   /// The sizes of the files, in the order of their last use.
   @GuardedBy("this")
@@ -31,7 +31,7 @@ final class RecentReads {
     return sizes.reversed().entrySet().stream()
         .filter(read -> sizeBytes > 0 && read.getValue() == sizeBytes)
         .map(Map.Entry::getKey)
-        .limit(CANDIDATES)
+        .limit(MAX_CANDIDATES)
         .toList();
   }
 }

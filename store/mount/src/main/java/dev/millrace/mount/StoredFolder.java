@@ -56,7 +56,7 @@ final class StoredFolder {
   private static final Bytes WRONG_MD5 = Bytes.copyOf(new byte[16]);
 
   /// The replacement character that jFUSE substitutes for bytes that aren't valid UTF-8.
-  static final char UNDECODED = 0xFFFD;
+  static final char REPLACEMENT_CHARACTER = 0xFFFD;
 
   /// The result of looking up a path. If a path is both a key and a folder, the folder wins.
   sealed interface Found {
@@ -75,19 +75,20 @@ final class StoredFolder {
   private final String prefix;
   private final Deadline deadline;
   private final IdSource ids;
-  private final Consumer<MoveOperations.Copied> copies;
+  private final Consumer<MoveOperations.Copied> onPossibleCopy;
   private final RecentReads reads = new RecentReads();
 
   /// @param prefix either empty or ending with `/`
-  /// @param copies is told about each written file that may be a copy of a recently read file
+  /// @param onPossibleCopy is told about each written file that may be a copy of a recently read
+  ///   file
   StoredFolder(
       Files files,
       BucketName bucket,
       String prefix,
       Deadline deadline,
       IdSource ids,
-      Consumer<MoveOperations.Copied> copies) {
-    this.copies = copies;
+      Consumer<MoveOperations.Copied> onPossibleCopy) {
+    this.onPossibleCopy = onPossibleCopy;
     this.files = files;
     this.bucket = bucket;
     this.prefix = prefix;
@@ -114,24 +115,24 @@ final class StoredFolder {
         .orElseGet(Found.Nothing::new);
   }
 
-  /// Passes each file and subfolder in a folder to `each`, including those whose names aren't valid
-  /// file names.
+  /// Passes each file and subfolder in a folder to `consumer`, including those whose names aren't
+  /// valid file names.
   ///
-  /// @return false if the listing stopped because there are more than `most`
-  boolean list(String folder, int most, BiConsumer<String, Found> each) {
-    String head = head(folder);
+  /// @return false if the listing stopped because there are more than `maxEntries`
+  boolean list(String folder, int maxEntries, BiConsumer<String, Found> consumer) {
+    String head = folderPrefix(folder);
     ListRequest first = request(head, "/");
     int count = 0;
     for (Optional<ListRequest> next = Optional.of(first); next.isPresent(); ) {
-      if (count >= most) {
+      if (count >= maxEntries) {
         return false;
       }
       ListPage page = page(folder, next.get());
       for (Listed listed : page.entries()) {
-        each.accept(listed.key().value().substring(head.length()), file(listed));
+        consumer.accept(listed.key().value().substring(head.length()), file(listed));
       }
       for (String inner : page.commonPrefixes()) {
-        each.accept(inner.substring(head.length(), inner.length() - 1), new Found.Folder());
+        consumer.accept(inner.substring(head.length(), inner.length() - 1), new Found.Folder());
       }
       count += page.entries().size() + page.commonPrefixes().size();
       next = page.next().map(first::from);
@@ -142,27 +143,27 @@ final class StoredFolder {
   /// Returns whether a path is the only entry in its folder, so that removing it would make the
   /// folder disappear.
   boolean isLastInFolder(String path) {
-    String head = head(TreePaths.parent(path));
+    String head = folderPrefix(TreePaths.parent(path));
     if (head.isEmpty()) {
       return false;
     }
     ListPage page = page(path, request(head, "/").limitedTo(2));
     return page.entries().stream().allMatch(listed -> listed.key().value().equals(prefix + path))
-        && page.commonPrefixes().stream().allMatch(head(path)::equals);
+        && page.commonPrefixes().stream().allMatch(folderPrefix(path)::equals);
   }
 
   /// Stores a folder as the console and S3 tools do: as an empty object whose key ends with `/`.
   void storeFolder(String folder) {
-    if (head(folder).getBytes(UTF_8).length > Limits.KEY_BYTES) {
+    if (folderPrefix(folder).getBytes(UTF_8).length > Limits.KEY_BYTES) {
       throw ENAMETOOLONG.errnoException();
     }
-    PutRequest request = PutRequest.of(bucket, new ObjectKey(head(folder)));
+    PutRequest request = PutRequest.of(bucket, new ObjectKey(folderPrefix(folder)));
     send(folder, request, InputStream::nullInputStream);
   }
 
-  /// Returns up to `most` files at any depth under a folder.
-  List<Found.File> under(String folder, int most) {
-    return page(folder, request(head(folder), "").limitedTo(most)).entries().stream()
+  /// Returns up to `maxEntries` files at any depth under a folder.
+  List<Found.File> under(String folder, int maxEntries) {
+    return page(folder, request(folderPrefix(folder), "").limitedTo(maxEntries)).entries().stream()
         .map(this::file)
         .toList();
   }
@@ -224,10 +225,10 @@ final class StoredFolder {
               : new Precondition.Absent());
     } catch (MillraceException e) {
       if (e.code() == ErrorCode.PRECONDITION_FAILED
-          && find(path) instanceof Found.File there
-          && there.attributes().equals(attributes)
-          && hasBytes(there, body.get())) {
-        return there; // An earlier attempt succeeded, but its response was lost.
+          && find(path) instanceof Found.File existing
+          && existing.attributes().equals(attributes)
+          && hasBytes(existing, body.get())) {
+        return existing; // An earlier attempt succeeded, but its response was lost.
       }
       if (e.code() != ErrorCode.ACCESS_DENIED || find(path) instanceof Found.File) {
         throw e;
@@ -265,7 +266,7 @@ final class StoredFolder {
                 () ->
                     written(
                         call(path, progress -> files.put(request, watched(body.get(), progress)))));
-    noteSource(file);
+    reportPossibleCopy(file);
     return file;
   }
 
@@ -273,7 +274,7 @@ final class StoredFolder {
     reads.add(file.ref(), file.sizeBytes());
   }
 
-  private void noteSource(Found.File file) {
+  private void reportPossibleCopy(Found.File file) {
     var copied = new MoveOperations.Copied(file.ref(), reads.ofSize(file.sizeBytes()));
     if (copied.candidates().isEmpty()) {
       return;
@@ -282,7 +283,7 @@ final class StoredFolder {
       call(
           path(file),
           _ -> {
-            copies.accept(copied);
+            onPossibleCopy.accept(copied);
             return copied;
           });
     } catch (MillraceException _) {
@@ -325,7 +326,7 @@ final class StoredFolder {
 
   /// Returns the key for a new name, after checking that the name is valid.
   ObjectKey key(String path) {
-    if (path.indexOf(UNDECODED) >= 0) {
+    if (path.indexOf(REPLACEMENT_CHARACTER) >= 0) {
       throw EILSEQ.errnoException();
     }
     if (isTooLong(path)) {
@@ -349,7 +350,7 @@ final class StoredFolder {
         bucket, key(path), Map.of(), condition, Optional.of(sizeBytes), md5, _ -> {});
   }
 
-  private String head(String folder) {
+  private String folderPrefix(String folder) {
     return folder.isEmpty() ? prefix : prefix + folder + "/";
   }
 

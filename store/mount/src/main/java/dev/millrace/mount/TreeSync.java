@@ -24,12 +24,12 @@ public final class TreeSync {
   }
 
   /// Stores the unsaved changes of the open files that are at most `maxBytes` long and whose paths
-  /// match `wanted`.
-  public void storeOpenFiles(long maxBytes, Predicate<String> wanted) {
+  /// match `pathFilter`.
+  public void storeOpenFiles(long maxBytes, Predicate<String> pathFilter) {
     local
         .filesUnder("")
         .forEach((path, file) -> {
-          if (file.unsaved() && file.entry().sizeBytes() <= maxBytes && wanted.test(path)) {
+          if (file.unsaved() && file.entry().sizeBytes() <= maxBytes && pathFilter.test(path)) {
             file.storeUnlessFailed();
           }
         });

@@ -80,20 +80,20 @@ public final class AnyNodeChunks implements ChunkService {
 
   @Override
   public Optional<ChunkInfo> stat(ChunkContext context, ChunkId id) {
-    throw onlyReads();
+    throw readOnlyError();
   }
 
   @Override
   public void put(ChunkContext context, EncryptedChunk chunk) {
-    throw onlyReads();
+    throw readOnlyError();
   }
 
   @Override
   public void delete(ChunkContext context, ChunkId id) {
-    throw onlyReads();
+    throw readOnlyError();
   }
 
-  private static MillraceException onlyReads() {
+  private static MillraceException readOnlyError() {
     return new MillraceException(
         ErrorCode.READ_ONLY, "chunks of a lost catalog: they can only be read: use their nodes");
   }

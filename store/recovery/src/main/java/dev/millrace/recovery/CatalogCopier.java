@@ -70,11 +70,11 @@ public final class CatalogCopier {
   /// A new checkpoint is copied once the log copied since the last checkpoint exceeds both this
   /// size and that checkpoint's size. The copies therefore total at most twice the size of the log,
   /// for a catalog of any size.
-  private static final long LOG_BYTES = 64 * ByteUnits.MIB;
+  private static final long LOG_BYTES_PER_CHECKPOINT = 64 * ByteUnits.MIB;
 
   /// A new checkpoint is also copied after this many log copies, because old copies can be deleted
   /// only after a checkpoint. A steady trickle of changes reaches this number in 28 hours.
-  static final int LOG_COPIES = 10_000;
+  static final int LOG_COPIES_PER_CHECKPOINT = 10_000;
 
   private static final int REMOVALS_AT_ONCE = 32;
 
@@ -88,7 +88,7 @@ public final class CatalogCopier {
   private static final Duration EXPEDITED_INTERVAL = Duration.ofSeconds(10);
 
   /// The interval between checks that no copy has been lost.
-  private static final Duration CHECK_PAUSE = Duration.ofMinutes(10);
+  private static final Duration LOSS_CHECK_INTERVAL = Duration.ofMinutes(10);
 
   /// The most log bytes in one copy.
   private static final long COPY_BYTES = 4 * ByteUnits.MIB;
@@ -98,11 +98,11 @@ public final class CatalogCopier {
   private final ContentStore content;
   private final IdSource ids;
   private final Clock clock;
-  private final Clock settled;
-  private final LongSupplier changes;
+  private final Clock expiryClock;
+  private final LongSupplier changeCount;
   private final Path scratch;
 
-  private final AtomicBoolean hurried = new AtomicBoolean();
+  private final AtomicBoolean expedited = new AtomicBoolean();
   private long changesCopied = -1;
   private long copiedIndex = -1;
   private boolean checkpointDue;
@@ -118,20 +118,20 @@ public final class CatalogCopier {
   /// @param catalog the same catalog as `backup`. The copies are committed to it
   public record Places(CatalogBackup backup, Catalog catalog, ContentStore content, IdSource ids) {}
 
-  /// @param settled the clock that decides when copies expire. It ignores a system clock that is
-  ///   only briefly ahead
-  /// @param changes counts the catalog changes made by anything other than this copier
+  /// @param expiryClock the clock that decides when copies expire. It ignores a system clock that
+  ///   is only briefly ahead
+  /// @param changeCount counts the catalog changes made by anything other than this copier
   /// @param scratch a folder that holds a checkpoint while it is being copied. It is created and
   ///   deleted as needed
   public CatalogCopier(
-      Places places, Clock clock, Clock settled, LongSupplier changes, Path scratch) {
+      Places places, Clock clock, Clock expiryClock, LongSupplier changeCount, Path scratch) {
     this.backup = places.backup();
     this.catalog = places.catalog();
     this.content = places.content();
     this.ids = places.ids();
     this.clock = clock;
-    this.settled = settled;
-    this.changes = changes;
+    this.expiryClock = expiryClock;
+    this.changeCount = changeCount;
     this.scratch = scratch;
     this.steppedNanos = clock.nanoTime();
     this.checkedNanos = steppedNanos;
@@ -140,7 +140,7 @@ public final class CatalogCopier {
   /// Requests the next copy within [#EXPEDITED_INTERVAL], regardless of the normal interval. Any
   /// thread may call this.
   public void expedite() {
-    hurried.set(true);
+    expedited.set(true);
   }
 
   /// Runs [#step] if the last step was at least `every` ago, a copy has been expedited, or many
@@ -148,7 +148,7 @@ public final class CatalogCopier {
   public void stepWhenDue(Duration every) {
     long idleNanos = clock.nanoTime() - steppedNanos;
     if (idleNanos >= every.toNanos()
-        || (idleNanos >= EXPEDITED_INTERVAL.toNanos() && hurried.getAndSet(false))
+        || (idleNanos >= EXPEDITED_INTERVAL.toNanos() && expedited.getAndSet(false))
         || backup.executedBytes() - steppedBytes >= EXPEDITE_BYTES) {
       step();
     } else {
@@ -163,24 +163,24 @@ public final class CatalogCopier {
   public void step() {
     steppedNanos = clock.nanoTime();
     steppedBytes = backup.executedBytes();
-    long now = changes.getAsLong();
-    if (steppedNanos - checkedNanos >= CHECK_PAUSE.toNanos()) {
+    long now = changeCount.getAsLong();
+    if (steppedNanos - checkedNanos >= LOSS_CHECK_INTERVAL.toNanos()) {
       checkedNanos = steppedNanos;
-      if (content.losses().possible()) {
+      if (content.losses().anyMayBeLost()) {
         findLastCopy();
       }
-      checkpointDue |= holdsErased();
+      checkpointDue |= needsCheckpointAfterErasure();
     }
     if (now == changesCopied && !checkpointDue) {
       return;
     }
     if (copiedIndex < 0) {
       findLastCopy();
-      checkpointDue |= holdsErased();
+      checkpointDue |= needsCheckpointAfterErasure();
     }
     if (checkpointDue
-        || logCopies >= LOG_COPIES
-        || logBytes > Math.max(LOG_BYTES, checkpointBytes)
+        || logCopies >= LOG_COPIES_PER_CHECKPOINT
+        || logBytes > Math.max(LOG_BYTES_PER_CHECKPOINT, checkpointBytes)
         || !copyLog(Long.MAX_VALUE)) {
       copyCheckpoint();
     }
@@ -191,7 +191,7 @@ public final class CatalogCopier {
   /// after it. If a copy has been lost, a checkpoint becomes due, because a restore couldn't
   /// otherwise reach the present.
   private void findLastCopy() {
-    String life = new CopyName.Log(backup.lineage(), 0, 0).life();
+    String life = new CopyName.Log(backup.lineage(), 0, 0).lifePrefix();
     Optional<Copy> last =
         copies(ListRequest.all(BucketName.CATALOG, life + "/checkpoint/"))
             .reduce((_, later) -> later);
@@ -203,7 +203,7 @@ public final class CatalogCopier {
     // restore must read the headers of all chunks to find the copies.
     boolean due = !isTagged(last.get());
     LostChunks losses = content.losses();
-    boolean anyLost = losses.possible();
+    boolean anyLost = losses.anyMayBeLost();
     Predicate<Copy> lost = copy -> anyLost && losses.affect(copy.ref(), catalog);
     due |= lost.test(last.get());
     long end = last.get().name().lastIndex();
@@ -231,7 +231,7 @@ public final class CatalogCopier {
   /// Whether a checkpoint is due because copies from before an erasure still exist, and so still
   /// contain the erased files' metadata. Old copies are deleted only after a checkpoint, so one is
   /// taken each day until they are gone.
-  private boolean holdsErased() {
+  private boolean needsCheckpointAfterErasure() {
     List<Listed> lists = new ErasedListFile(catalog, content, ids).versions();
     if (lists.isEmpty()) {
       return false;
@@ -343,8 +343,8 @@ public final class CatalogCopier {
 
   /// Stores a copy as a file in the `.catalog` bucket.
   ///
-  /// @param meanwhile runs before each write
-  private void put(CopyName name, Body body, Runnable meanwhile) {
+  /// @param beforeEachWrite runs before each write
+  private void put(CopyName name, Body body, Runnable beforeEachWrite) {
     VersionId version = new VersionId(ids.timeOrdered());
     WrappedKey key = content.newDataKey();
     ContentWriter writer =
@@ -353,7 +353,7 @@ public final class CatalogCopier {
                 BucketName.CATALOG, name.key(), version, key, 0, false, false, false));
 
     try {
-      body.writeTo(new WriterSink(writer, meanwhile));
+      body.writeTo(new WriterSink(writer, beforeEachWrite));
       ContentWriter.Written written = writer.finish(true);
 
       catalog.execute(
@@ -411,7 +411,7 @@ public final class CatalogCopier {
     Predicate<CopyName> expired =
         CopyExpiry.expired(
             copies(all).map(Copy::name),
-            settled.currentMillis() - RETENTION.toMillis(),
+            expiryClock.currentMillis() - RETENTION.toMillis(),
             clock.currentMillis());
     copies(all)
         .filter(copy -> expired.test(copy.name()))
@@ -428,16 +428,16 @@ public final class CatalogCopier {
   /// A stream over a writer. Closing it does not finish the writer.
   private static final class WriterSink extends BlockOutput {
     private final ContentWriter writer;
-    private final Runnable meanwhile;
+    private final Runnable beforeEachWrite;
 
-    WriterSink(ContentWriter writer, Runnable meanwhile) {
-      this.meanwhile = meanwhile;
+    WriterSink(ContentWriter writer, Runnable beforeEachWrite) {
+      this.beforeEachWrite = beforeEachWrite;
       this.writer = writer;
     }
 
     @Override
     public void write(byte[] source, int offset, int length) {
-      meanwhile.run();
+      beforeEachWrite.run();
       writer.write(source, offset, length);
     }
   }

@@ -38,7 +38,7 @@ public final class CatalogFromChunks {
   public CatalogFromChunks(RecoveryParts parts) {
     this.parts = parts;
     this.location = parts.location();
-    this.content = parts.unnamedContent();
+    this.content = parts.contentWithoutCatalog();
   }
 
   /// The result of a rebuild.
@@ -61,11 +61,11 @@ public final class CatalogFromChunks {
   /// @throws MillraceException INVALID_ARGUMENT, without changing anything, if the rebuild isn't
   ///   forced and there is a better option
   public Rebuilt rebuild(boolean forced) {
-    Optional<IntactCatalog> present = IntactCatalog.find(parts.config(location.catalog()));
+    Optional<IntactCatalog> intactCatalog = IntactCatalog.find(parts.config(location.catalog()));
     if (!forced) {
-      refuseWorse(present);
+      refuseIfBetterOptionExists(intactCatalog);
     }
-    Path target = location.fresh(".new");
+    Path target = location.freshFolder(".new");
     Progress found = new Progress();
     long life;
     try (VersionSalvage salvage = parts.scan().salvage(ChunkScan.Scope.ALL, _ -> true);
@@ -81,7 +81,7 @@ public final class CatalogFromChunks {
     }
     try {
       repeatErasures(target, found);
-      location.take(target, life);
+      location.install(target, life);
     } catch (IOException e) {
       throw CatalogLocation.failed(e);
     } finally {
@@ -92,7 +92,7 @@ public final class CatalogFromChunks {
         found.versions,
         found.incomplete,
         found.unreadable,
-        present.map(IntactCatalog::holdings));
+        intactCatalog.map(IntactCatalog::holdings));
   }
 
   /// Applies the recorded erasures to the rebuilt catalog, because the chunks of erased files may
@@ -139,13 +139,13 @@ public final class CatalogFromChunks {
     found.versions++;
   }
 
-  private void refuseWorse(Optional<IntactCatalog> present) {
-    if (present.isPresent()) {
+  private void refuseIfBetterOptionExists(Optional<IntactCatalog> intactCatalog) {
+    if (intactCatalog.isPresent()) {
       throw MillraceException.invalid(
           "catalog %s: it is complete, and a rebuilt one would lack %s: nothing was changed; for an earlier state use 'millrace catalog restore --to TIME', or add --force to rebuild anyway"
-              .formatted(location.catalog(), describe(present.get().holdings())));
+              .formatted(location.catalog(), describe(intactCatalog.get().holdings())));
     }
-    if (new CatalogRecovery(parts, 0, () -> {}).possible()) {
+    if (new CatalogRecovery(parts, 0, () -> {}).hasReadableCheckpoint()) {
       throw MillraceException.invalid(
           "catalog %s: there is a copy of it, and a rebuilt one would lack all files of up to 4 KiB, and more: nothing was changed; run 'millrace catalog restore', or add --force"
               .formatted(location.catalog()));

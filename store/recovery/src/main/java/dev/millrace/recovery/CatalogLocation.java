@@ -39,7 +39,7 @@ final class CatalogLocation {
 
   /// Returns the path for a new folder next to the catalog, after deleting anything already there.
   /// The folder isn't created.
-  Path fresh(String suffix) {
+  Path freshFolder(String suffix) {
     Path folder = catalog.resolveSibling(catalog.getFileName() + suffix);
     FolderTree.remove(folder);
     return folder;
@@ -86,7 +86,7 @@ final class CatalogLocation {
   ///
   /// @param target the folder of the new catalog
   /// @param life the new catalog's life number
-  void take(Path target, long life) throws IOException {
+  void install(Path target, long life) throws IOException {
     if (Files.exists(catalog)) {
       CatalogFolder.beginLife(catalog, life + 1);
       List<Path> earlier = replaced();

@@ -47,24 +47,24 @@ import java.util.stream.Stream;
 /// may matter.
 public final class CatalogRecovery {
   /// The maximum number of copies after a gap that a restore lists in its result.
-  private static final int NAMED_COPIES = 100;
+  private static final int MAX_LISTED_COPIES = 100;
 
   private final RecoveryParts parts;
   private final CatalogLocation location;
   private final long clusterLineage;
-  private final Runnable collectAll;
+  private final Runnable fetchUntaggedCopies;
   private final ContentStore content;
   private final Map<CatalogCopy, String> damaged = new LinkedHashMap<>();
 
   /// @param clusterLineage the highest lineage that any node of the cluster knows, or 0 outside a
   ///   cluster
-  /// @param collectAll fetches the untagged copies onto the disks of `parts`
-  public CatalogRecovery(RecoveryParts parts, long clusterLineage, Runnable collectAll) {
-    this.collectAll = collectAll;
+  /// @param fetchUntaggedCopies fetches the untagged copies onto the disks of `parts`
+  public CatalogRecovery(RecoveryParts parts, long clusterLineage, Runnable fetchUntaggedCopies) {
+    this.fetchUntaggedCopies = fetchUntaggedCopies;
     this.clusterLineage = clusterLineage;
     this.parts = parts;
     this.location = parts.location();
-    this.content = parts.unnamedContent();
+    this.content = parts.contentWithoutCatalog();
   }
 
   /// The result of a restore.
@@ -110,13 +110,13 @@ public final class CatalogRecovery {
   ///   predates the moment, or if the catalog is intact and newer than its copies; HOME_VERSION if
   ///   a newer release wrote the catalog or its copies. In these cases, nothing is changed
   public Restored restore(Optional<Instant> upTo) {
-    Optional<IntactCatalog> present = IntactCatalog.find(parts.config(location.catalog()));
+    Optional<IntactCatalog> intactCatalog = IntactCatalog.find(parts.config(location.catalog()));
     for (ChunkScan.Scope scope : ChunkScan.Scope.values()) {
       if (scope == ChunkScan.Scope.ALL) {
-        collectAll.run();
+        fetchUntaggedCopies.run();
       }
       Optional<Restored> restored =
-          withHistory(scope, history -> restore(history, scope, upTo, present));
+          withHistory(scope, history -> restore(history, scope, upTo, intactCatalog));
       if (restored.isPresent()) {
         return restored.get();
       }
@@ -130,7 +130,7 @@ public final class CatalogRecovery {
       CopyHistory found,
       ChunkScan.Scope scope,
       Optional<Instant> upTo,
-      Optional<IntactCatalog> present) {
+      Optional<IntactCatalog> intactCatalog) {
     CopyHistory history = found;
     while (true) {
       try {
@@ -138,17 +138,21 @@ public final class CatalogRecovery {
         if (upTo.isPresent()) {
           moment = Optional.of(search(history, upTo.get()));
         }
-        Optional<Place> wanted = moment.flatMap(PointInTimeSearch::place);
+        Optional<Place> requestedPosition = moment.flatMap(PointInTimeSearch::place);
         Optional<Plan> plan =
-            moment.isPresent() && wanted.isEmpty() ? Optional.empty() : history.plan(wanted);
+            moment.isPresent() && requestedPosition.isEmpty()
+                ? Optional.empty()
+                : history.plan(requestedPosition);
         if (scope == ChunkScan.Scope.TAGGED
-            && (plan.isEmpty() || !needsNoOthers(history, plan.get()))) {
+            && (plan.isEmpty() || !taggedCopiesSuffice(history, plan.get()))) {
           return Optional.empty();
         }
         if (upTo.isEmpty()) {
-          refuseNewer(history, present);
+          refuseNewer(history, intactCatalog);
         }
-        if (moment.isPresent() && wanted.isEmpty() && history.firstCheckpoint().isPresent()) {
+        if (moment.isPresent()
+            && requestedPosition.isEmpty()
+            && history.firstCheckpoint().isPresent()) {
           throw tooEarly(history, upTo.orElseThrow());
         }
         return plan.isEmpty()
@@ -166,7 +170,7 @@ public final class CatalogRecovery {
   /// Whether a plan based on only the tagged copies is the same as one based on all copies. It is
   /// if the plan has no gap and reaches data format 9: from then on, no release that writes
   /// untagged copies can run, and an earlier untagged copy would show up as a gap.
-  private boolean needsNoOthers(CopyHistory tagged, Plan plan) {
+  private boolean taggedCopiesSuffice(CopyHistory tagged, Plan plan) {
     Place end = new Place(plan.base().name().lineage(), Math.min(plan.end(), plan.throughIndex()));
     return tagged.copies().noneMatch(plan::lacks)
         && tagged.last(copy -> !copy.isCheckpoint() && copy.end().compareTo(end) <= 0).stream()
@@ -177,7 +181,7 @@ public final class CatalogRecovery {
 
   /// Returns whether a readable checkpoint exists, from which the catalog can be restored. This
   /// reads the whole checkpoint.
-  boolean possible() {
+  boolean hasReadableCheckpoint() {
     return Stream.of(ChunkScan.Scope.values())
         .anyMatch(scope ->
             withHistory(
@@ -195,7 +199,7 @@ public final class CatalogRecovery {
             history ->
                 history
                     .plan(Optional.empty())
-                    .filter(plan -> needsNoOthers(history, plan))
+                    .filter(plan -> taggedCopiesSuffice(history, plan))
                     .map(_ -> nextLife(history)))
         .orElseGet(() -> withHistory(ChunkScan.Scope.ALL, this::nextLife));
   }
@@ -232,7 +236,7 @@ public final class CatalogRecovery {
                   copies.add(copy);
                 }
               });
-      UnmarkedCopies.sorted(unmarked, this::entriesOrNone).forEach(copies::add);
+      UnmarkedCopies.assignToLogs(unmarked, this::entriesOrNone).forEach(copies::add);
       return action.apply(
           new CopyHistory(() -> copies.sorted().filter(copy -> !damaged.containsKey(copy))));
     }
@@ -253,10 +257,11 @@ public final class CatalogRecovery {
     if (last.isEmpty() || found.isEmpty()) {
       return;
     }
-    Lineage present = found.get().lineage();
+    Lineage intactCatalog = found.get().lineage();
     Lineage newest = last.get().name().lineage();
-    boolean ofUnmarked = newest.life() == CopyName.UNMARKED && present.life() == Lineage.FIRST_LIFE;
-    if (newest.equals(present) || ofUnmarked) {
+    boolean ofUnmarked =
+        newest.life() == CopyName.UNMARKED && intactCatalog.life() == Lineage.FIRST_LIFE;
+    if (newest.equals(intactCatalog) || ofUnmarked) {
       throw MillraceException.invalid(
           "catalog %s: it is complete, and newer than its copies: there is nothing to restore; for an earlier state add --to TIME"
               .formatted(location.catalog()));
@@ -288,8 +293,8 @@ public final class CatalogRecovery {
   }
 
   private Restored restore(CopyHistory history, Plan plan, long disagreeing) {
-    Path unpacked = location.fresh(".checkpoint");
-    Path target = location.fresh(".new");
+    Path unpacked = location.freshFolder(".checkpoint");
+    Path target = location.freshFolder(".new");
     try {
       unpack(plan.base(), unpacked);
       long life = Math.max(clusterLineage + 1, nextLife(history));
@@ -299,10 +304,10 @@ public final class CatalogRecovery {
       Optional<String> access;
       try (RaftCatalog catalog = RaftCatalog.open(parts.config(target))) {
         access = parts.keepRevocations(catalog, inUseIsNewest(history));
-        followChunks(
+        replayChunkReplacements(
             history, new Place(plan.base().name().lineage(), restored.lastIndex()), catalog);
       }
-      location.take(target, life);
+      location.install(target, life);
       long lastMillis =
           restored.entries() > 0 || !(plan.base().name() instanceof CopyName.Checkpoint base)
               ? restored.lastMillis()
@@ -328,7 +333,7 @@ public final class CatalogRecovery {
 
   /// Replays the chunk replacements that happened after the restored state. Otherwise, restored
   /// versions would reference chunks that have been freed.
-  private void followChunks(CopyHistory history, Place restored, Catalog catalog) {
+  private void replayChunkReplacements(CopyHistory history, Place restored, Catalog catalog) {
     history
         .copies()
         .forEach(copy -> {
@@ -374,7 +379,7 @@ public final class CatalogRecovery {
     history
         .copies()
         .filter(plan::lacks)
-        .limit(NAMED_COPIES)
+        .limit(MAX_LISTED_COPIES)
         .forEach(copy -> lacking.add("copy " + copy + " is intact, but an earlier one is missing"));
     long more = history.copies().filter(plan::lacks).count() - lacking.size();
     if (more > 0) {

@@ -16,13 +16,13 @@ import java.util.Optional;
 public final class CatalogRollback {
   private final RecoveryParts parts;
   private final CatalogLocation location;
-  private final Clock settled;
+  private final Clock expiryClock;
 
-  /// @param settled the clock that decides when copies of the catalog expire
-  public CatalogRollback(RecoveryParts parts, Clock settled) {
+  /// @param expiryClock the clock that decides when copies of the catalog expire
+  public CatalogRollback(RecoveryParts parts, Clock expiryClock) {
     this.parts = parts;
     this.location = parts.location();
-    this.settled = settled;
+    this.expiryClock = expiryClock;
   }
 
   /// Describes the catalog that was reinstated.
@@ -62,13 +62,13 @@ public final class CatalogRollback {
               new CatalogCopier.Places(
                   catalog, catalog, parts.contents().apply(catalog), parts.ids()),
               parts.clock(),
-              settled,
+              expiryClock,
               () -> 0,
-              location.fresh(".copy"))
+              location.freshFolder(".copy"))
           .step();
     }
     try {
-      location.take(folder, life);
+      location.install(folder, life);
     } catch (IOException e) {
       throw CatalogLocation.failed(e);
     }

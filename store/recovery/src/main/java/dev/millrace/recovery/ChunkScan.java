@@ -47,8 +47,9 @@ final class ChunkScan {
     this.scratch = scratch;
   }
 
-  /// Collects the chunks of the buckets that match `wanted`. The caller must close the result.
-  VersionSalvage salvage(Scope scope, Predicate<BucketName> wanted) {
+  /// Collects the chunks of the buckets that match `bucketFilter`. The caller must close the
+  /// result.
+  VersionSalvage salvage(Scope scope, Predicate<BucketName> bucketFilter) {
     VersionSalvage salvage = new VersionSalvage(scratch);
     try {
       volumes(disks)
@@ -56,7 +57,7 @@ final class ChunkScan {
               scope == Scope.ALL
                   ? chunks(disks, volume, null)
                   : tagged(disks, CatalogTag.before(volume)))
-          .forEach(chunk -> add(salvage, chunk, wanted));
+          .forEach(chunk -> add(salvage, chunk, bucketFilter));
       return salvage;
     } catch (RuntimeException e) {
       salvage.close();
@@ -89,12 +90,12 @@ final class ChunkScan {
 
   /// Adds a chunk. A chunk with a damaged recovery header is skipped, so its version will be
   /// incomplete.
-  private void add(VersionSalvage salvage, ChunkId chunk, Predicate<BucketName> wanted) {
+  private void add(VersionSalvage salvage, ChunkId chunk, Predicate<BucketName> bucketFilter) {
     try {
       Optional<ChunkInfo> info = disks.stat(chunk);
       if (info.isPresent()) {
         RecoveryHeader recovery = codec.decrypt(chunk, info.get().recovery());
-        if (wanted.test(recovery.bucket())) {
+        if (bucketFilter.test(recovery.bucket())) {
           salvage.add(chunk, info.get().plainBytes(), recovery);
         }
       }

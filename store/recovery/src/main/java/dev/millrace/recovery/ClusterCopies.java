@@ -48,12 +48,12 @@ public final class ClusterCopies {
 
   private final Peers peers;
   private final RecoveryCodec codec;
-  private final List<NodeId> present = new ArrayList<>();
+  private final List<NodeId> respondingNodes = new ArrayList<>();
   private final Set<NodeId> missing = new TreeSet<>();
   private final List<String> absentDisks = new ArrayList<>();
   private final LaterVolumes volumes = new LaterVolumes();
 
-  private final Set<NodeId> findingTagged = new HashSet<>();
+  private final Set<NodeId> nodesSupportingTags = new HashSet<>();
 
   /// The chunks that haven't been read successfully yet, each with the key of the catalog copy that
   /// it belongs to.
@@ -94,7 +94,7 @@ public final class ClusterCopies {
     map.members().stream()
         .filter(member -> member.has(Role.MASTER) || member.has(Role.STORAGE))
         .forEach(member -> ask(member.id()));
-    present.forEach(missing::remove);
+    respondingNodes.forEach(missing::remove);
     if (!missing.isEmpty() && !forced) {
       throw new MillraceException(
           ErrorCode.UNAVAILABLE,
@@ -127,10 +127,10 @@ public final class ClusterCopies {
               + node.brief()
               + " still has one, which is newer than any copy: nothing was changed; run 'millrace masters recover --only-me' there, or stop that master and move its folder 'catalog' away");
     }
-    present.add(node);
+    respondingNodes.add(node);
     known.absentDisks().forEach(path -> absentDisks.add(path + " of node " + node.brief()));
     if (known.findsTagged()) {
-      findingTagged.add(node);
+      nodesSupportingTags.add(node);
     }
     // This master's map may be too old to list all storage nodes.
     missing.addAll(known.storageNodes());
@@ -153,7 +153,7 @@ public final class ClusterCopies {
   ///
   /// @param scratch a folder for temporary files
   public void collectTagged(Disks target, Path scratch) {
-    collect(findingTagged, target, scratch);
+    collect(nodesSupportingTags, target, scratch);
   }
 
   /// Collects the chunks of all copies in `target`. It reads the headers of all chunks.
@@ -164,7 +164,7 @@ public final class ClusterCopies {
   private void collect(Set<NodeId> onlyTagged, Disks target, Path scratch) {
     try (var shards =
         new ExternalSort<>(Comparator.comparing(FoundShard::chunk), SHARDS, scratch)) {
-      for (NodeId node : present) {
+      for (NodeId node : respondingNodes) {
         var headers =
             onlyTagged.contains(node) ? RestoreCalls.TAGGED_HEADERS : RestoreCalls.HEADERS;
         Page.<ChunkInfo>stream(last ->
@@ -177,12 +177,12 @@ public final class ClusterCopies {
           .sorted()
           .forEach(shard -> {
             if (!ofChunk.isEmpty() && !ofChunk.getFirst().chunk().equals(shard.chunk())) {
-              join(ofChunk, target);
+              reassembleFromShards(ofChunk, target);
               ofChunk.clear();
             }
             ofChunk.add(shard);
           });
-      join(ofChunk, target);
+      reassembleFromShards(ofChunk, target);
     }
   }
 
@@ -209,7 +209,7 @@ public final class ClusterCopies {
     }
   }
 
-  private void join(List<FoundShard> ofChunk, Disks target) {
+  private void reassembleFromShards(List<FoundShard> ofChunk, Disks target) {
     ChunkAssembly assembly = new ChunkAssembly();
     for (FoundShard shard : ofChunk) {
       ChunkId chunk = shard.chunk();
@@ -261,6 +261,6 @@ public final class ClusterCopies {
   /// Adds the volumes that were created after the restored state. Otherwise their numbers would be
   /// reused, and their chunks wouldn't get the usual day before they are deleted as orphans.
   public void addLaterVolumes(Catalog restored) {
-    volumes.addTo(restored, present.getFirst());
+    volumes.addTo(restored, respondingNodes.getFirst());
   }
 }

@@ -28,7 +28,7 @@ final class CopyExpiry {
                     .thenComparingLong(CopyName.Checkpoint::index))
             .toList();
     CopyName.@Nullable Checkpoint base = null;
-    long[] made = plausible(checkpoints, nowMillis);
+    long[] made = correctedTimestamps(checkpoints, nowMillis);
     for (int i = 0; i < made.length; i++) {
       if (made[i] <= horizonMillis) {
         base = checkpoints.get(i);
@@ -41,12 +41,12 @@ final class CopyExpiry {
   /// Corrects the checkpoints' timestamps to match the log order. A timestamp in the future is
   /// lowered to that of a later checkpoint, and then each timestamp is raised to at least that of
   /// its predecessor.
-  private static long[] plausible(List<CopyName.Checkpoint> checkpoints, long nowMillis) {
+  private static long[] correctedTimestamps(List<CopyName.Checkpoint> checkpoints, long nowMillis) {
     long[] made = new long[checkpoints.size()];
     long next = Long.MAX_VALUE;
     for (int i = made.length - 1; i >= 0; i--) {
-      long said = checkpoints.get(i).madeMillis();
-      made[i] = said > nowMillis ? Math.min(said, next) : said;
+      long recordedMillis = checkpoints.get(i).madeMillis();
+      made[i] = recordedMillis > nowMillis ? Math.min(recordedMillis, next) : recordedMillis;
       next = Math.min(next, made[i]);
     }
     for (int i = 1; i < made.length; i++) {

@@ -36,7 +36,8 @@ sealed interface CopyName {
       return unmarked()
           ? new ObjectKey(String.format(Locale.ROOT, "checkpoint/%020d", index))
           : new ObjectKey(
-              String.format(Locale.ROOT, "%s/checkpoint/%020d-%016d", life(), index, madeMillis));
+              String.format(
+                  Locale.ROOT, "%s/checkpoint/%020d-%016d", lifePrefix(), index, madeMillis));
     }
 
     @Override
@@ -61,7 +62,7 @@ sealed interface CopyName {
     @Override
     public ObjectKey key() {
       String range = String.format(Locale.ROOT, "log/%020d-%020d", firstIndex, lastIndex);
-      return new ObjectKey(unmarked() ? range : life() + "/" + range);
+      return new ObjectKey(unmarked() ? range : lifePrefix() + "/" + range);
     }
 
     @Override
@@ -90,7 +91,7 @@ sealed interface CopyName {
     return lineage().life() == UNMARKED;
   }
 
-  default String life() {
+  default String lifePrefix() {
     return String.format(Locale.ROOT, "life/%010d-%s", lineage().life(), lineage().log());
   }
 
@@ -100,15 +101,16 @@ sealed interface CopyName {
   ///   none
   static Optional<CopyName> of(ObjectKey key, VersionId version) {
     Matcher marked = MARKED.matcher(key.value());
-    boolean says = marked.matches();
-    String name = says ? marked.group(3) : key.value();
+    boolean hasLineage = marked.matches();
+    String name = hasLineage ? marked.group(3) : key.value();
     Lineage lineage =
-        says
+        hasLineage
             ? new Lineage(Long.parseLong(marked.group(1)), Id128.parse(marked.group(2)))
             : new Lineage(UNMARKED, new Id128(0, 0));
     Matcher checkpoint = CHECKPOINT.matcher(name);
-    if (checkpoint.matches() && says == (checkpoint.group(2) != null)) {
-      long millis = says ? Long.parseLong(checkpoint.group(2)) : IdSource.millis(version.value());
+    if (checkpoint.matches() && hasLineage == (checkpoint.group(2) != null)) {
+      long millis =
+          hasLineage ? Long.parseLong(checkpoint.group(2)) : IdSource.millis(version.value());
       return Optional.of(new Checkpoint(lineage, Long.parseLong(checkpoint.group(1)), millis));
     }
     Matcher log = LOG.matcher(name);

@@ -31,7 +31,7 @@ record ErasedCopies(ErasedList list, boolean damaged) {
     }
     ErasedList list = ErasedList.EMPTY;
     boolean damaged = false;
-    ContentStore content = parts.unnamedContent();
+    ContentStore content = parts.contentWithoutCatalog();
     for (VersionSalvage.Salvaged copy : copies) {
       try (InputStream bytes = new ReaderStream(content.open(RecoveryParts.stored(copy, "")))) {
         list = list.plus(ErasedList.readFrom(bytes));

@@ -77,21 +77,21 @@ public record RecoveryParts(
   ///
   /// @param inUseIsNewest false if the catalog in use may lack acknowledged changes
   /// @return a message for the operator, if there is anything to report
-  Optional<String> keepRevocations(Catalog next, boolean inUseIsNewest) {
+  Optional<String> keepRevocations(Catalog replacement, boolean inUseIsNewest) {
     if (!inUseIsNewest || IntactCatalog.find(inUse).isEmpty()) {
-      return keep(next, Optional.empty());
+      return keep(replacement, Optional.empty());
     }
     try (RaftCatalog newest = RaftCatalog.open(inUse)) {
-      return keep(next, Optional.of(newest));
+      return keep(replacement, Optional.of(newest));
     }
   }
 
-  private Optional<String> keep(Catalog next, Optional<Catalog> newest) {
+  private Optional<String> keep(Catalog replacement, Optional<Catalog> newest) {
     ErasedCopies found = ErasedCopies.find(this);
     long erased =
         erasures.applyAsLong(
-            next, found.list().plus(newest.map(ErasedList::read).orElse(ErasedList.EMPTY)));
-    List<String> notes = new ArrayList<>(revocations.keep(next, newest).stream().toList());
+            replacement, found.list().plus(newest.map(ErasedList::read).orElse(ErasedList.EMPTY)));
+    List<String> notes = new ArrayList<>(revocations.keep(replacement, newest).stream().toList());
     if (erased > 0) {
       notes.add("versions that were erased since stay erased: " + erased);
     }
@@ -102,7 +102,7 @@ public record RecoveryParts(
   }
 
   /// Returns a content store that reads chunks from the local disks without a catalog.
-  ContentStore unnamedContent() {
+  ContentStore contentWithoutCatalog() {
     return contents.apply(new DiskCatalog(node()));
   }
 

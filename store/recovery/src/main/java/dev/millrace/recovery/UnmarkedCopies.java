@@ -26,11 +26,11 @@ final class UnmarkedCopies {
   }
 
   /// Returns the copies, each assigned to the log that it belongs to.
-  static List<CatalogCopy> sorted(List<CatalogCopy> copies, Reader reader) {
-    return contradict(copies, reader) ? byTime(copies) : copies;
+  static List<CatalogCopy> assignToLogs(List<CatalogCopy> copies, Reader reader) {
+    return haveConflictingEntries(copies, reader) ? byTime(copies) : copies;
   }
 
-  private static boolean contradict(List<CatalogCopy> copies, Reader reader) {
+  private static boolean haveConflictingEntries(List<CatalogCopy> copies, Reader reader) {
     List<CatalogCopy> logs =
         copies.stream()
             .filter(copy -> !copy.isCheckpoint())
@@ -38,10 +38,10 @@ final class UnmarkedCopies {
             .toList();
     // The entries of the current group of overlapping log copies.
     Map<Long, Entry> known = new HashMap<>();
-    long reached = -1;
+    long highestIndexSeen = -1;
     for (int i = 0; i < logs.size(); i++) {
       CopyName name = logs.get(i).name();
-      boolean overlapsBefore = name.firstIndex() <= reached;
+      boolean overlapsBefore = name.firstIndex() <= highestIndexSeen;
       boolean overlapsAfter =
           i + 1 < logs.size() && logs.get(i + 1).name().firstIndex() <= name.lastIndex();
       if (!overlapsBefore) {
@@ -55,7 +55,7 @@ final class UnmarkedCopies {
           }
         }
       }
-      reached = Math.max(reached, name.lastIndex());
+      highestIndexSeen = Math.max(highestIndexSeen, name.lastIndex());
     }
     return false;
   }

@@ -253,7 +253,7 @@ final class CatalogCopierTest {
                             new CopyName.Checkpoint(log.lineage(), 1, clock.currentMillis())
                                 .key()))))
             .stored();
-    for (int i = 1; i < CatalogCopier.LOG_COPIES; i++) {
+    for (int i = 1; i < CatalogCopier.LOG_COPIES_PER_CHECKPOINT; i++) {
       change(1);
       ObjectKey key = new CopyName.Log(log.lineage(), log.last(), log.last()).key();
       catalog.execute(

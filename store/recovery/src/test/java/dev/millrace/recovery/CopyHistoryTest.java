@@ -155,7 +155,7 @@ final class CopyHistoryTest {
   @Test
   void unmarkedCopiesOfOneLogAreOneLifeWhateverTheClockSays() {
     List<CatalogCopy> copies = copies("0.l5-6", "0.c2", "0.l5-9", "0.l3-4");
-    CopyHistory history = history(UnmarkedCopies.sorted(copies, copy -> entries(copy, 1)));
+    CopyHistory history = history(UnmarkedCopies.assignToLogs(copies, copy -> entries(copy, 1)));
     Plan plan = history.plan(Optional.empty()).orElseThrow();
     assertThat(plan.end()).isEqualTo(9);
     assertThat(lacking(history, plan)).isEmpty();
@@ -167,7 +167,8 @@ final class CopyHistoryTest {
     List<CatalogCopy> second = copies.subList(3, 6);
     CopyHistory history =
         history(
-            UnmarkedCopies.sorted(copies, copy -> entries(copy, second.contains(copy) ? 2 : 1)));
+            UnmarkedCopies.assignToLogs(
+                copies, copy -> entries(copy, second.contains(copy) ? 2 : 1)));
     Plan plan = history.plan(Optional.empty()).orElseThrow();
     assertThat(text(history, plan)).isEqualTo("0.c8 0.l9-9 0.l10-10 to 10");
     assertThat(lacking(history, plan)).isEmpty();

@@ -38,17 +38,17 @@ public final class DiskLosses implements LostChunks {
 
   private final Disks disks;
   private final Path folder;
-  private final BooleanSupplier complete;
+  private final BooleanSupplier allChunksPresent;
   private final Map<VolumeId, ChunkSet> saved = new ConcurrentHashMap<>();
 
   /// Loads the saved damage, and marks those chunks as damaged on the disks.
   ///
-  /// @param complete tells whether every chunk in the catalog is known to be present on the disks.
-  ///   It must not block
-  public DiskLosses(Disks disks, Path folder, BooleanSupplier complete) {
+  /// @param allChunksPresent tells whether every chunk in the catalog is known to be present on the
+  ///   disks. It must not block
+  public DiskLosses(Disks disks, Path folder, BooleanSupplier allChunksPresent) {
     this.disks = disks;
     this.folder = folder;
-    this.complete = complete;
+    this.allChunksPresent = allChunksPresent;
     if (Files.isDirectory(folder)) {
       disks.volumes().forEach(volume -> load(volume.id()));
     }
@@ -72,7 +72,7 @@ public final class DiskLosses implements LostChunks {
 
   /// Whether a volume's damage has been saved, so that the volume doesn't have to be read again to
   /// find it.
-  public boolean remembers(VolumeId volume) {
+  public boolean hasSavedDamage(VolumeId volume) {
     return saved.containsKey(volume);
   }
 
@@ -83,18 +83,18 @@ public final class DiskLosses implements LostChunks {
     for (VolumeUsage usage : disks.volumes()) {
       VolumeId volume = usage.id();
       try {
-        boolean more = disks.hasUnnotedDamage(volume);
-        if (more && !Files.exists(moreFile(volume))) {
+        boolean listIncomplete = disks.hasUnnotedDamage(volume);
+        if (listIncomplete && !Files.exists(moreFile(volume))) {
           Files.createDirectories(folder);
           Files.createFile(moreFile(volume));
         }
-        boolean hadDamage = remembers(volume);
+        boolean hadDamage = hasSavedDamage(volume);
         if (usage.damagedChunks() > 0) {
           write(volume, disks.damaged(volume));
         } else if (saved.remove(volume) != null) {
           Files.deleteIfExists(file(volume));
         }
-        if (hadDamage && !more) {
+        if (hadDamage && !listIncomplete) {
           Files.deleteIfExists(moreFile(volume));
         }
       } catch (IOException e) {
@@ -127,8 +127,8 @@ public final class DiskLosses implements LostChunks {
   }
 
   @Override
-  public boolean possible() {
-    return !complete.getAsBoolean() || DiskThreads.call(disks::usage).damagedChunks() > 0;
+  public boolean anyMayBeLost() {
+    return !allChunksPresent.getAsBoolean() || DiskThreads.call(disks::usage).damagedChunks() > 0;
   }
 
   @Override

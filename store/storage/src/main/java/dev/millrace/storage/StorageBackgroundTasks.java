@@ -51,7 +51,8 @@ public final class StorageBackgroundTasks implements Registration {
       StorageNodes nodes,
       Settings settings,
       Duties duties) {
-    MemberRepair repair = new MemberRepair(view.self(), volume -> row(peers, volume), nodes);
+    MemberRepair repair =
+        new MemberRepair(view.self(), volume -> lookUpVolume(peers, volume), nodes);
     this.scrubber =
         new Scrubber(
             disks,
@@ -65,7 +66,8 @@ public final class StorageBackgroundTasks implements Registration {
             new VolumeOrders(volumes, disks, view, procedures),
             Maintenance.startCompaction(disks, duties),
             duties.startEach(Duty.SCRUB, scrubber::rounds),
-            duties.start(Duty.SUSPECT_VOLUMES, () -> scrubber.check(disks.takeSuspect())));
+            duties.start(
+                Duty.SUSPECT_VOLUMES, () -> scrubber.scrubSuspectVolumes(disks.takeSuspect())));
   }
 
   /// Fetches a good copy on a virtual thread, because only there does an interrupt abort a call to
@@ -86,7 +88,7 @@ public final class StorageBackgroundTasks implements Registration {
     }
   }
 
-  private static Optional<Volume> row(Peers peers, VolumeId volume) {
+  private static Optional<Volume> lookUpVolume(Peers peers, VolumeId volume) {
     try {
       return peers.callLeader(VolumeCalls.ROW, volume, LEADER_TIMEOUT);
     } catch (MillraceException _) {

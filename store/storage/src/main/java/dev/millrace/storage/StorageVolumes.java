@@ -51,25 +51,25 @@ public final class StorageVolumes implements VolumeService {
 
   /// The number of chunks that one command processes concurrently, so that they share the disk's
   /// syncs.
-  private static final int AT_A_TIME = 8;
+  private static final int CONCURRENT_CHUNKS = 8;
 
   /// Two, so that one batch can be transferred while the other is being written.
-  private static final int BATCHES_AT_A_TIME = 2;
+  private static final int CONCURRENT_BATCHES = 2;
 
   /// The memory limit for all chunks that are being pulled, enough for two chunks of the maximum
   /// size.
-  private static final int PULL_BYTES = 2 * Limits.CHUNK_BYTES;
+  private static final int MAX_PULL_BYTES = 2 * Limits.CHUNK_BYTES;
 
   /// The maximum number of chunks, across all volumes, that are being listed at once. Each uses 16
   /// bytes during the listing.
-  private static final int LISTED_CHUNKS = 2_000_000;
+  private static final int MAX_LISTED_CHUNKS = 2_000_000;
 
   private final NodeId node;
   private final Disks store;
   private final StorageNodes others;
   private final Predicate<VolumeId> overdue;
-  private final Semaphore pullBytes = new Semaphore(PULL_BYTES, true);
-  private final Semaphore listedChunks = new Semaphore(LISTED_CHUNKS);
+  private final Semaphore pullBytes = new Semaphore(MAX_PULL_BYTES, true);
+  private final Semaphore listedChunks = new Semaphore(MAX_LISTED_CHUNKS);
 
   /// The inventory's revision, which increases when files vanish. It starts from the clock, so that
   /// it differs from the revisions of earlier processes.
@@ -103,11 +103,11 @@ public final class StorageVolumes implements VolumeService {
 
   private Inventory takeInventory() {
     Map<VolumeId, Inventory.Holding> volumes = new HashMap<>();
-    store.volumes().forEach(volume -> checkFiles(volume.id()));
+    store.volumes().forEach(volume -> forgetVanishedFiles(volume.id()));
     for (DiskStore disk : store.disks()) {
       disk.checkPresence();
       if (disk.info().absent()) { // Checking a later volume may have revealed this.
-        disk.volumes().forEach(volume -> checkFiles(volume.id()));
+        disk.volumes().forEach(volume -> forgetVanishedFiles(volume.id()));
       }
     }
     for (VolumeUsage volume : store.volumes()) {
@@ -125,7 +125,7 @@ public final class StorageVolumes implements VolumeService {
     return new Inventory(revision.get(), disks(), volumes, store.volumeHeapPercent());
   }
 
-  private void checkFiles(VolumeId volume) {
+  private void forgetVanishedFiles(VolumeId volume) {
     for (DiskStore disk : store.disks()) {
       if (disk.forgetVanished(volume)) {
         revision.incrementAndGet();
@@ -156,11 +156,11 @@ public final class StorageVolumes implements VolumeService {
     Set<ChunkId> copied = ConcurrentHashMap.newKeySet();
     forEach(
         chunks.parts(ChunkBatch.MAX_CHUNKS),
-        BATCHES_AT_A_TIME,
+        CONCURRENT_BATCHES,
         part -> copied.addAll(pullBatch(source, part.ids(volume), epoch)));
     forEach(
         chunks.minus(ChunkSet.of(copied)).ids(volume),
-        AT_A_TIME,
+        CONCURRENT_CHUNKS,
         id -> {
           if (!read(own, id, epoch, _ -> {})
               && !read(
@@ -201,7 +201,7 @@ public final class StorageVolumes implements VolumeService {
     Set<ChunkId> missing = ConcurrentHashMap.newKeySet();
     forEach(
         chunks.ids(volume),
-        AT_A_TIME,
+        CONCURRENT_CHUNKS,
         id -> {
           if (!read(own, id, epoch, _ -> {}) && !rebuild(id, epoch, sources)) {
             missing.add(id);
@@ -213,13 +213,13 @@ public final class StorageVolumes implements VolumeService {
   /// Reconstructs a chunk or shard from other nodes and stores it. Only one runs at a time, because
   /// the chunk and all its shards are held in memory.
   private boolean rebuild(ChunkId id, long epoch, List<VolumePart> sources) {
-    pullBytes.acquireUninterruptibly(PULL_BYTES);
+    pullBytes.acquireUninterruptibly(MAX_PULL_BYTES);
     try {
-      Optional<EncryptedChunk> made = ChunkAssembly.rebuild(id, sources, others);
-      made.ifPresent(chunk -> DiskThreads.run(() -> store.restore(chunk, epoch)));
-      return made.isPresent();
+      Optional<EncryptedChunk> rebuilt = ChunkAssembly.rebuild(id, sources, others);
+      rebuilt.ifPresent(chunk -> DiskThreads.run(() -> store.restore(chunk, epoch)));
+      return rebuilt.isPresent();
     } finally {
-      pullBytes.release(PULL_BYTES);
+      pullBytes.release(MAX_PULL_BYTES);
     }
   }
 
@@ -233,7 +233,7 @@ public final class StorageVolumes implements VolumeService {
     if (info.isEmpty()) {
       return false;
     }
-    int bytes = Math.min(PULL_BYTES, info.get().plainBytes());
+    int bytes = Math.min(MAX_PULL_BYTES, info.get().plainBytes());
     pullBytes.acquireUninterruptibly(bytes);
     try {
       Optional<EncryptedChunk> chunk =
@@ -273,8 +273,8 @@ public final class StorageVolumes implements VolumeService {
   }
 
   private ChunkSet intact(VolumeId volume) {
-    checkFiles(volume);
-    int chunks = Math.clamp(store.chunkCount(volume), 0, LISTED_CHUNKS);
+    forgetVanishedFiles(volume);
+    int chunks = Math.clamp(store.chunkCount(volume), 0, MAX_LISTED_CHUNKS);
     listedChunks.acquireUninterruptibly(chunks);
     try {
       ChunkSet listed =
@@ -296,7 +296,7 @@ public final class StorageVolumes implements VolumeService {
 
   @Override
   public void free(VolumeId volume, ChunkSet chunks) {
-    forEach(chunks.ids(volume), AT_A_TIME, id -> DiskThreads.run(() -> store.delete(id)));
+    forEach(chunks.ids(volume), CONCURRENT_CHUNKS, id -> DiskThreads.run(() -> store.delete(id)));
   }
 
   @Override

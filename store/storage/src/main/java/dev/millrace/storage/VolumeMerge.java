@@ -43,14 +43,19 @@ public final class VolumeMerge {
     Map<VolumeId, VolumeEpoch> epochs =
         other.volumes().stream().collect(Collectors.toMap(VolumeUsage::id, VolumeUsage::epoch));
     for (VolumeUsage volume : one.volumes()) {
-      VolumeEpoch there = epochs.get(volume.id());
-      if (there == null) {
+      VolumeEpoch otherEpoch = epochs.get(volume.id());
+      if (otherEpoch == null) {
         continue;
       }
-      boolean older = there.number() > volume.epoch().number();
-      DiskStore from = older ? one : other;
+      boolean firstIsOlder = otherEpoch.number() > volume.epoch().number();
+      DiskStore from = firstIsOlder ? one : other;
       try {
-        merge(node, volume.id(), older ? there : volume.epoch(), from, older ? other : one);
+        merge(
+            node,
+            volume.id(),
+            firstIsOlder ? otherEpoch : volume.epoch(),
+            from,
+            firstIsOlder ? other : one);
       } catch (MillraceException e) {
         LOG.error(
             "event=disk-not-merged path={} volume={} reason=\"{}\"",

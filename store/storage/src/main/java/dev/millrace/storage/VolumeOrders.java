@@ -40,10 +40,10 @@ final class VolumeOrders implements Registration {
 
   /// The limit for each disk on a node with several disks, so that a hung disk can't use up all the
   /// permits.
-  private static final int MAX_ORDERS_OF_A_DISK = 32;
+  private static final int MAX_ORDERS_PER_DISK = 32;
 
-  private final Semaphore places = new Semaphore(MAX_ORDERS);
-  private final Map<DiskId, Semaphore> placesOfDisks = new ConcurrentHashMap<>();
+  private final Semaphore orderPermits = new Semaphore(MAX_ORDERS);
+  private final Map<DiskId, Semaphore> permitsByDisk = new ConcurrentHashMap<>();
   private final Disks disks;
   private final ClusterView view;
   private final Procedures procedures;
@@ -59,7 +59,7 @@ final class VolumeOrders implements Registration {
     this.disks = disks;
     this.view = view;
     this.procedures = procedures;
-    raise(FencingToken.NONE);
+    recordFencingToken(FencingToken.NONE);
     this.served =
         Registration.of(
             serveFenced(VolumeCalls.OPEN, order -> volumes.open(order.volume(), order.epoch())),
@@ -70,19 +70,20 @@ final class VolumeOrders implements Registration {
             respond(
                 VolumeCalls.PULL,
                 pull ->
-                    atDisk(
+                    withDiskPermit(
                         pull.selection().volume(),
                         () -> pull(volumes, pull.selection(), pull.source()))),
             respond(
                 VolumeCalls.REBUILD,
                 it ->
-                    atDisk(
+                    withDiskPermit(
                         it.selection().volume(),
                         () -> rebuild(volumes, it.selection(), it.sources()))),
             respond(
                 VolumeCalls.CENSUS,
                 asked ->
-                    atDisk(asked.volume(), () -> volumes.census(asked.volume(), ChunkSet.EMPTY))
+                    withDiskPermit(
+                            asked.volume(), () -> volumes.census(asked.volume(), ChunkSet.EMPTY))
                         .differenceFrom(
                             asked.hashes(), asked.firstBucket(), VolumeCalls.CENSUS_PAGE_CHUNKS)));
   }
@@ -103,7 +104,7 @@ final class VolumeOrders implements Registration {
     return respond(
         procedure,
         order ->
-            atDisk(
+            withDiskPermit(
                 order.volume(),
                 () -> {
                   action.accept(order);
@@ -115,24 +116,24 @@ final class VolumeOrders implements Registration {
     return procedures.serve(
         procedure,
         (_, order) ->
-            inPlace(
-                places,
+            withPermit(
+                orderPermits,
                 () -> {
                   checkFencingToken(order.fencingToken());
                   return action.apply(order.body());
                 }));
   }
 
-  private <A> A atDisk(VolumeId volume, Supplier<A> work) {
+  private <A> A withDiskPermit(VolumeId volume, Supplier<A> work) {
     Optional<Semaphore> own =
         disks
             .diskOf(volume)
             .map(disk ->
-                placesOfDisks.computeIfAbsent(disk, _ -> new Semaphore(MAX_ORDERS_OF_A_DISK)));
-    return own.isPresent() ? inPlace(own.get(), work) : work.get();
+                permitsByDisk.computeIfAbsent(disk, _ -> new Semaphore(MAX_ORDERS_PER_DISK)));
+    return own.isPresent() ? withPermit(own.get(), work) : work.get();
   }
 
-  private <A> A inPlace(Semaphore free, Supplier<A> work) {
+  private <A> A withPermit(Semaphore free, Supplier<A> work) {
     if (!free.tryAcquire()) {
       throw new MillraceException(
           ErrorCode.BUSY,
@@ -148,7 +149,7 @@ final class VolumeOrders implements Registration {
   }
 
   private void checkFencingToken(FencingToken fencingToken) {
-    FencingToken known = DiskThreads.call(() -> raise(fencingToken));
+    FencingToken known = DiskThreads.call(() -> recordFencingToken(fencingToken));
     if (fencingToken.isOlderThan(known)) {
       throw new MillraceException(
           ErrorCode.NOT_LEADER,
@@ -158,7 +159,7 @@ final class VolumeOrders implements Registration {
   }
 
   /// Records a fencing token on all disks, and returns the newest token that any of them has seen.
-  private synchronized FencingToken raise(FencingToken fencingToken) {
+  private synchronized FencingToken recordFencingToken(FencingToken fencingToken) {
     newest = newest.isOlderThan(fencingToken) ? fencingToken : newest;
     for (DiskStore disk : disks.disks()) {
       newest = disk.recordFencingToken(view.map().cluster(), newest);

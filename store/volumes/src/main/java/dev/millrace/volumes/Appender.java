@@ -30,18 +30,18 @@ final class Appender {
   /// are still stored.
   ///
   /// @param epoch the epoch under which the writer leased the volume
-  /// @param fullBytes the volume's size limit, or `Long.MAX_VALUE` for no limit on either its size
-  ///   or its number of chunks
-  void append(List<EncryptedChunk> chunks, long epoch, long fullBytes) {
+  /// @param maxVolumeBytes the volume's size limit, or `Long.MAX_VALUE` for no limit on either its
+  ///   size or its number of chunks
+  void append(List<EncryptedChunk> chunks, long epoch, long maxVolumeBytes) {
     List<PendingChunk> written = new ArrayList<>();
     try {
       for (EncryptedChunk chunk : chunks) {
-        while (!receive(chunk, epoch, fullBytes, written)) {
-          finish(written);
+        while (!tryWrite(chunk, epoch, maxVolumeBytes, written)) {
+          syncAndPublish(written);
         }
       }
     } finally {
-      finish(written);
+      syncAndPublish(written);
     }
   }
 
@@ -50,24 +50,24 @@ final class Appender {
   /// @return false if a chunk with the same id is pending and `written` isn't empty. Waiting could
   ///   deadlock, because other threads may be waiting for the chunks in `written`, so the caller
   ///   must finish those first
-  private boolean receive(
-      EncryptedChunk chunk, long epoch, long fullBytes, List<PendingChunk> written) {
+  private boolean tryWrite(
+      EncryptedChunk chunk, long epoch, long maxVolumeBytes, List<PendingChunk> written) {
     RecordLayout layout = new RecordLayout(chunk.plainBytes(), chunk.recovery().length());
-    long local = chunk.id().local();
+    long localId = chunk.id().local();
     Reservation reservation;
     volume.lock.lock();
     try {
-      Location stored = volume.index.get(local);
-      while (volume.index.isExpected(local)) {
+      Location stored = volume.index.get(localId);
+      while (volume.index.isExpected(localId)) {
         if (!written.isEmpty()) {
           return false;
         }
-        volume.arrived.awaitUninterruptibly();
-        stored = volume.index.get(local);
+        volume.appendFinished.awaitUninterruptibly();
+        stored = volume.index.get(localId);
       }
       volume.checkWritable();
       volume.admission().check(epoch);
-      reservation = stored == null ? admit(local, layout, fullBytes) : null;
+      reservation = stored == null ? reserveSpace(localId, layout, maxVolumeBytes) : null;
     } finally {
       volume.lock.unlock();
     }
@@ -78,17 +78,17 @@ final class Appender {
     boolean done = false;
     try {
       Location at = volume.writeChunk(reservation, chunk, reservation.sequence());
-      done = written.add(new PendingChunk(local, reservation.segment(), at));
+      done = written.add(new PendingChunk(localId, reservation.segment(), at));
     } finally {
       if (!done) {
-        noLongerPending(local, reservation.segment(), layout);
+        noLongerPending(localId, reservation.segment(), layout);
       }
     }
     return true;
   }
 
   /// Syncs and publishes chunks, and clears the list.
-  private void finish(List<PendingChunk> written) {
+  private void syncAndPublish(List<PendingChunk> written) {
     try {
       written.stream().map(PendingChunk::segment).distinct().forEach(volume::commit);
       written.forEach(one -> publish(one.local(), one.at()));
@@ -101,14 +101,14 @@ final class Appender {
 
   /// Reserves space for a chunk that isn't stored yet, unless the volume or the disk is full.
   @GuardedBy("volume.lock")
-  private Reservation admit(long local, RecordLayout layout, long fullBytes) {
-    if (volume.index.liveBytes() + layout.extentBytes() > fullBytes) {
+  private Reservation reserveSpace(long localId, RecordLayout layout, long maxVolumeBytes) {
+    if (volume.index.liveBytes() + layout.extentBytes() > maxVolumeBytes) {
       throw new MillraceException(
           ErrorCode.VOLUME_FULL,
           "volume %s: has its full size of %s: take another volume"
-              .formatted(volume.id, ByteUnits.format(fullBytes)));
+              .formatted(volume.id, ByteUnits.format(maxVolumeBytes)));
     }
-    if (volume.index.chunkCount() >= MAX_CHUNKS && fullBytes < Long.MAX_VALUE) {
+    if (volume.index.chunkCount() >= MAX_CHUNKS && maxVolumeBytes < Long.MAX_VALUE) {
       throw new MillraceException(
           ErrorCode.VOLUME_FULL,
           "volume " + volume.id + ": has " + MAX_CHUNKS + " chunks: take another volume");
@@ -117,8 +117,8 @@ final class Appender {
     boolean reserved = false;
     try {
       Reservation reservation = volume.reserve(layout.extentBytes(), layout.alignmentBytes());
-      volume.index.expect(local);
-      reservation.segment().arriving++;
+      volume.index.expect(localId);
+      reservation.segment().unpublishedChunks++;
       reserved = true;
       return reservation;
     } finally {
@@ -128,22 +128,22 @@ final class Appender {
     }
   }
 
-  private void publish(long local, Location at) {
+  private void publish(long localId, Location at) {
     volume.lock.lock();
     try {
-      volume.index.set(local, null, at);
+      volume.index.set(localId, null, at);
     } finally {
       volume.lock.unlock();
     }
   }
 
-  private void noLongerPending(long local, Segment segment, RecordLayout layout) {
+  private void noLongerPending(long localId, Segment segment, RecordLayout layout) {
     volume.context.space().release(layout.extentBytes());
     volume.lock.lock();
     try {
-      volume.index.noLongerExpected(local);
-      segment.arriving--;
-      volume.arrived.signalAll();
+      volume.index.noLongerExpected(localId);
+      segment.unpublishedChunks--;
+      volume.appendFinished.signalAll();
     } finally {
       volume.lock.unlock();
     }

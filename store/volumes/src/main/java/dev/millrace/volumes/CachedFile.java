@@ -19,7 +19,7 @@ final class CachedFile implements SegmentFile {
 
   /// The hash of the segment's inode ([DiskIo#key]) when it was first opened, used to detect a
   /// replaced file. Index runs detect this with a nonce in their pages instead.
-  private volatile int key = DiskIo.NO_FILE;
+  private volatile int inodeKey = DiskIo.NO_FILE;
 
   @FunctionalInterface
   private interface Operation<T> {
@@ -45,10 +45,10 @@ final class CachedFile implements SegmentFile {
   }
 
   SegmentFile openOnDisk() throws IOException {
-    if (key != DiskIo.NO_FILE) {
+    if (inodeKey != DiskIo.NO_FILE) {
       checkNotReplaced();
     } else if (suffix.equals(Segment.SUFFIX)) {
-      key = volume.context.io().key(path());
+      inodeKey = volume.context.io().key(path());
     }
     return volume.context.io().open(path());
   }
@@ -60,15 +60,15 @@ final class CachedFile implements SegmentFile {
   }
 
   private boolean isInPlace() throws IOException {
-    if (key == DiskIo.NO_FILE) {
+    if (inodeKey == DiskIo.NO_FILE) {
       return true;
     }
     CheckedDisk io = volume.context.io();
     int found = io.key(path());
-    if (io.isAbsent() || (found != key && found != DiskIo.NO_FILE && !closed)) {
+    if (io.isAbsent() || (found != inodeKey && found != DiskIo.NO_FILE && !closed)) {
       throw io.markAbsent(path());
     }
-    return found == key;
+    return found == inodeKey;
   }
 
   /// Fails if the file has been deleted, moved or replaced. Called before each change, which may

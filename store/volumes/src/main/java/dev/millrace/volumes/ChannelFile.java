@@ -24,7 +24,7 @@ final class ChannelFile implements SegmentFile {
 
   private final Path path;
   private final Object lock = new Object();
-  private final ReentrantLock writing = new ReentrantLock();
+  private final ReentrantLock writeLock = new ReentrantLock();
   private final DirectWrites direct;
 
   @GuardedBy("lock")
@@ -39,7 +39,7 @@ final class ChannelFile implements SegmentFile {
   @GuardedBy("lock")
   private boolean closed;
 
-  private volatile boolean punchable = true;
+  private volatile boolean canPunchHoles = true;
 
   @FunctionalInterface
   private interface Operation<T> {
@@ -88,7 +88,7 @@ final class ChannelFile implements SegmentFile {
     prepareToWrite();
     // The kernel lets only one thread at a time write to a file, and the others spin. With four
     // writers, that cost 12% of an upload's CPU time. Waiting on this lock lets them sleep instead.
-    writing.lock();
+    writeLock.lock();
     try {
       int start = source.position();
       direct.writeFrontOf(source, position);
@@ -101,7 +101,7 @@ final class ChannelFile implements SegmentFile {
           ? new IOException("interrupted, and the file can't be opened again", e)
           : e;
     } finally {
-      writing.unlock();
+      writeLock.unlock();
     }
   }
 
@@ -152,12 +152,12 @@ final class ChannelFile implements SegmentFile {
     if (to <= from) {
       return true;
     }
-    if (punchable) {
+    if (canPunchHoles) {
       prepareToWrite();
       NativeFiles calls = NativeFiles.linux().orElse(null);
-      punchable = calls != null && calls.punch(path, from, to);
+      canPunchHoles = calls != null && calls.punch(path, from, to);
     }
-    return punchable;
+    return canPunchHoles;
   }
 
   private FileChannel prepareToWrite() throws IOException {

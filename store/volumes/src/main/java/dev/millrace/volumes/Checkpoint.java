@@ -41,19 +41,19 @@ final class Checkpoint {
   void save() {
     volume.runLock.lock();
     try {
-      State state = volume.context.unsaved().contains(volume) ? take() : null;
+      State state = volume.context.unsaved().contains(volume) ? captureState() : null;
       if (state != null) {
         write(state, true);
       }
     } catch (IndexRun.Unreadable e) {
       var _ = volume.indexDamaged(e);
     } catch (IOException e) {
-      if (IoFailure.isLasting(e)) {
+      if (IoFailure.isPermanent(e)) {
         volume.turnReadOnly("save the index in " + volume.folder + ": " + IoFailure.text(e));
       }
-      unsaved(IoFailure.text(e));
+      recordFailedSave(IoFailure.text(e));
     } catch (MillraceException e) {
-      unsaved(String.valueOf(e.getMessage()));
+      recordFailedSave(String.valueOf(e.getMessage()));
     } finally {
       volume.runLock.unlock();
     }
@@ -67,7 +67,7 @@ final class Checkpoint {
     }
   }
 
-  private void unsaved(String reason) {
+  private void recordFailedSave(String reason) {
     LOG.warn("event=index-unsaved folder={} reason=\"{}\"", volume.folder, reason);
     volume.context.unsaved().add(volume, 0);
   }
@@ -78,11 +78,11 @@ final class Checkpoint {
     write(state(), false);
   }
 
-  private @Nullable State take() {
+  private @Nullable State captureState() {
     volume.changing.writeLock().lock();
     try {
       volume.context.unsaved().remove(volume);
-      if (!volume.isSound()) {
+      if (!volume.isIndexSafeToSave()) {
         return null;
       }
       syncSegments();
@@ -119,7 +119,7 @@ final class Checkpoint {
     volume.lock.lock();
     try {
       List<Segment> segments = volume.segments.all();
-      segments.forEach(Segment::rest);
+      segments.forEach(Segment::releaseGroupCommit);
       IndexManifest manifest =
           new IndexManifest(
               volume.id.value(),
@@ -143,17 +143,18 @@ final class Checkpoint {
     merged.forEach(run -> sources.add(run.all()));
     List<IndexRun> runs = new ArrayList<>(old.subList(merged.size(), old.size()));
     // Keep deletion entries only if an older run remains that may still list the chunk.
-    IndexRun made = IndexRun.write(volume, Entries.newest(sources, !runs.isEmpty()), state.sync());
-    if (made != null) {
-      runs.addFirst(made);
+    IndexRun newRun =
+        IndexRun.write(volume, Entries.newest(sources, !runs.isEmpty()), state.sync());
+    if (newRun != null) {
+      runs.addFirst(newRun);
     }
     try {
       if (withManifest) {
         IndexFile.write(volume, state.manifest().with(states(runs)), state.sync());
       }
     } catch (IOException e) {
-      if (made != null) {
-        made.delete();
+      if (newRun != null) {
+        newRun.delete();
       }
       throw e;
     }
@@ -172,10 +173,10 @@ final class Checkpoint {
 
   private int runsToMerge(VolumeIndex.View view) {
     long entries = view.changes().size();
-    long small = volume.context.budget().changes / RUN_RATIO;
+    long smallRunEntries = volume.context.budget().saveThreshold / RUN_RATIO;
     int count = 0;
     for (IndexRun run : view.runs()) {
-      if (entries == 0 || run.state.entries() > Math.max(small, RUN_RATIO * entries)) {
+      if (entries == 0 || run.state.entries() > Math.max(smallRunEntries, RUN_RATIO * entries)) {
         break;
       }
       entries += run.state.entries();

@@ -81,13 +81,15 @@ final class Compaction {
       }
       List<Segment> candidates = new ArrayList<>();
       SegmentSet segments = volume.segments;
-      long worthwhile = volume.context.options().segmentBytes() / 4;
+      long minBytesToSeal = volume.context.options().segmentBytes() / 4;
       for (Segment segment : segments.all()) {
         boolean mostlyGarbage = segment.garbageBytes() * 2 > segment.usedBytes();
-        if (mostlyGarbage && segment.usedBytes() >= worthwhile && segment.extentTracker.idle()) {
+        if (mostlyGarbage
+            && segment.usedBytes() >= minBytesToSeal
+            && segment.extentTracker.idle()) {
           segments.seal(segment);
         }
-        if (segments.sealed(segment) && (mostlyGarbage || segment.usedBytes() == 0)) {
+        if (segments.isSealedAndIdle(segment) && (mostlyGarbage || segment.usedBytes() == 0)) {
           candidates.add(segment);
         }
       }
@@ -103,13 +105,14 @@ final class Compaction {
   private void move(Segment source) throws IOException, DamagedRecord {
     IndexScan.ByPlace scan = new IndexScan(volume).of(source);
     for (var page = scan.next(); !page.isEmpty(); page = scan.next()) {
-      for (Iterator<VolumeIndex.Entry> left = page.iterator(); left.hasNext(); ) {
-        moveBatch(source, left);
+      for (Iterator<VolumeIndex.Entry> remainingEntries = page.iterator();
+          remainingEntries.hasNext(); ) {
+        moveBatch(source, remainingEntries);
       }
     }
   }
 
-  private void moveBatch(Segment source, Iterator<VolumeIndex.Entry> left)
+  private void moveBatch(Segment source, Iterator<VolumeIndex.Entry> remainingEntries)
       throws IOException, DamagedRecord {
     List<Copy> batch = new ArrayList<>();
     published.clear();
@@ -118,8 +121,8 @@ final class Compaction {
     try {
       try {
         long bytes = 0;
-        while (left.hasNext() && bytes < BATCH_BYTES && batch.size() < BATCH_RECORDS) {
-          VolumeIndex.Entry entry = left.next();
+        while (remainingEntries.hasNext() && bytes < BATCH_BYTES && batch.size() < BATCH_RECORDS) {
+          VolumeIndex.Entry entry = remainingEntries.next();
           // Skip chunks that were deleted since the scan. The saved index may already include the
           // chunk's tombstone, so after a crash a copy written now would bring the chunk back.
           if (entry.at().equals(volume.locate(entry.id()))) {
@@ -250,7 +253,7 @@ final class Compaction {
       for (Segment segment : volume.segments.all()) {
         if (segment.unsettled && segment != dropped) {
           volume.segments.seal(segment);
-          if (!volume.segments.sealed(segment)) {
+          if (!volume.segments.isSealedAndIdle(segment)) {
             throw new MillraceException(
                 ErrorCode.BUSY, segment.path() + ": the segment is being written: try again");
           }

@@ -15,7 +15,7 @@ import java.util.concurrent.atomic.AtomicLong;
 /// as intact.
 final class DamagedChunks {
   private final DiskVolume volume;
-  private final Set<Long> locals = ConcurrentHashMap.newKeySet();
+  private final Set<Long> damagedIds = ConcurrentHashMap.newKeySet();
 
   /// The number of times that damage was found but couldn't be recorded in `locals`.
   private final AtomicLong unnoted = new AtomicLong();
@@ -26,21 +26,21 @@ final class DamagedChunks {
 
   /// Records a damaged chunk. Returns false if it was already recorded or the budget is used up.
   boolean add(long local) {
-    boolean room = locals.isEmpty() || !volume.context.budget().damagedChunks.isFull();
-    boolean added = room && locals.add(local);
+    boolean withinBudget = damagedIds.isEmpty() || !volume.context.budget().damagedChunks.isFull();
+    boolean added = withinBudget && damagedIds.add(local);
     if (added) {
       count(1);
-    } else if (!locals.contains(local)) {
-      addUnnoted(1);
+    } else if (!damagedIds.contains(local)) {
+      addUnrecorded(1);
     }
     return added;
   }
 
-  long unnoted() {
+  long unrecordedFindings() {
     return unnoted.get();
   }
 
-  void addUnnoted(long findings) {
+  void addUnrecorded(long findings) {
     unnoted.addAndGet(findings);
     volume.statsCache.changed();
   }
@@ -49,19 +49,19 @@ final class DamagedChunks {
   /// the leader recheck the chunks that this node holds. An unrecorded chunk may be counted more
   /// than once.
   long findings() {
-    return locals.size() + unnoted.get();
+    return damagedIds.size() + unnoted.get();
   }
 
   /// Whether the volume has the chunk and it isn't known to be damaged. If the volume has
   /// unrecorded damage, the chunk is read to find out.
   boolean isIntact(ChunkId id) {
     return volume.contains(id)
-        && !locals.contains(id.local())
-        && (unnoted() == 0 || volume.reader().isWhole(id));
+        && !damagedIds.contains(id.local())
+        && (unrecordedFindings() == 0 || volume.reader().readsIntact(id));
   }
 
   void remove(long local) {
-    if (locals.remove(local)) {
+    if (damagedIds.remove(local)) {
       count(-1);
     }
   }
@@ -72,11 +72,11 @@ final class DamagedChunks {
   }
 
   Set<Long> locals() {
-    return Collections.unmodifiableSet(locals);
+    return Collections.unmodifiableSet(damagedIds);
   }
 
   /// Gives this volume's share of the budget back. Called when the volume is closed.
   void release() {
-    volume.context.budget().damagedChunks.add(-locals.size());
+    volume.context.budget().damagedChunks.add(-damagedIds.size());
   }
 }

@@ -22,20 +22,20 @@ final class Deleter {
   void delete(ChunkId chunk) {
     long local = chunk.local();
     while (true) {
-      Location at;
+      Location location;
       volume.lock.lock();
       try {
-        at = volume.index.get(local);
-        if (at == null) {
+        location = volume.index.get(local);
+        if (location == null) {
           return;
         }
         volume.checkWritable();
       } finally {
         volume.lock.unlock();
       }
-      volume.writeTombstones(List.of(TombstoneTarget.ofChunk(local, at)));
-      if (unpublish(chunk, at)) {
-        punch(at);
+      volume.writeTombstones(List.of(TombstoneTarget.ofChunk(local, location)));
+      if (removeFromIndex(chunk, location)) {
+        punch(location);
         return;
       }
     }
@@ -44,10 +44,10 @@ final class Deleter {
   /// Removes a chunk from the index once its tombstone is durable.
   ///
   /// @return false if the chunk has moved in the meantime, and needs a new tombstone
-  private boolean unpublish(ChunkId chunk, Location at) {
+  private boolean removeFromIndex(ChunkId chunk, Location location) {
     volume.lock.lock();
     try {
-      if (!volume.index.remove(chunk.local(), at)) {
+      if (!volume.index.remove(chunk.local(), location)) {
         return false;
       }
       volume.clearDamage(chunk);
@@ -59,15 +59,15 @@ final class Deleter {
 
   /// Frees a dead record's disk blocks by punching a hole. The header is kept, so that a scan can
   /// skip the record. A failure only wastes space until the next compaction.
-  private void punch(Location at) {
-    Segment segment = volume.segmentOf(at);
+  private void punch(Location location) {
+    Segment segment = volume.segmentOf(location);
     if (segment == null) {
       return;
     }
     long from =
         RecordLayout.align(
-            at.offset() + RecordLayout.GRANULE_BYTES, RecordLayout.LARGE_ALIGNMENT_BYTES);
-    long end = at.offset() + at.layout().extentBytes();
+            location.offset() + RecordLayout.GRANULE_BYTES, RecordLayout.LARGE_ALIGNMENT_BYTES);
+    long end = location.offset() + location.layout().extentBytes();
     long to = end & -RecordLayout.LARGE_ALIGNMENT_BYTES;
     try {
       if (from < to && !segment.file.punch(from, to)) {

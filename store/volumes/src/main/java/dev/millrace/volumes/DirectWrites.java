@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Only [#close] is thread-safe.
 final class DirectWrites implements AutoCloseable {
-  private static final Optional<OpenOption> DIRECT = option();
+  private static final Optional<OpenOption> DIRECT = findDirectOption();
 
   /// A multiple of every disk's block size.
   private static final int ALIGNMENT_BYTES = 4096;
@@ -32,7 +32,7 @@ final class DirectWrites implements AutoCloseable {
 
   private final Path path;
   private volatile @Nullable FileChannel channel;
-  private volatile boolean refused = DIRECT.isEmpty();
+  private volatile boolean disabled = DIRECT.isEmpty();
 
   DirectWrites(Path path) {
     this.path = path;
@@ -40,7 +40,7 @@ final class DirectWrites implements AutoCloseable {
 
   /// Looks up the JDK's open option for `O_DIRECT`. Returns empty if the JDK lacks the
   /// `jdk.unsupported` module.
-  private static Optional<OpenOption> option() {
+  private static Optional<OpenOption> findDirectOption() {
     try {
       // house: javac warns of this type wherever it is named, and nothing excuses it.
       Class<?> type = Class.forName("com.sun.nio.file.ExtendedOpenOption");
@@ -60,7 +60,7 @@ final class DirectWrites implements AutoCloseable {
   /// position is unchanged, so the ordinary write covers all the data and reports any error.
   void writeFrontOf(ByteBuffer source, long position) {
     boolean aligned =
-        !refused
+        !disabled
             && source.isDirect()
             && source.remaining() >= MIN_BYTES
             && position % ALIGNMENT_BYTES == 0
@@ -91,10 +91,10 @@ final class DirectWrites implements AutoCloseable {
     } catch (IOException e) {
       // Give up on direct writes if the file system doesn't support them, but not if the disk is
       // merely full.
-      refused = channel == null || IoFailure.of(e) == IoFailure.BROKEN;
+      disabled = channel == null || IoFailure.of(e) == IoFailure.BROKEN;
       return false;
     } catch (UnsupportedOperationException e) {
-      refused = true;
+      disabled = true;
       return false;
     } finally {
       if (interrupted) {
@@ -114,7 +114,7 @@ final class DirectWrites implements AutoCloseable {
 
   @Override
   public void close() throws IOException {
-    refused = true;
+    disabled = true;
     FileChannel open = channel;
     if (open != null) {
       open.close();

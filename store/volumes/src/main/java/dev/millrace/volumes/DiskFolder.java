@@ -41,19 +41,19 @@ record DiskFolder(CheckedDisk io, Path path, DiskIdentity identity) {
 
   static Opened open(DiskIo io, Path path, NodeId owner, IdSource ids, boolean create) {
     try {
-      boolean there = io.exists(path.resolve(IDENTITY));
-      if (!there && !create) {
+      boolean hasIdentityFile = io.exists(path.resolve(IDENTITY));
+      if (!hasIdentityFile && !create) {
         throw new MillraceException(
             ErrorCode.NO_SUCH_FILE, "disk " + path + ": the disk is not mounted: mount it");
       }
-      if (!there) {
+      if (!hasIdentityFile) {
         io.createFolder(path);
         checkEmpty(io, path);
       }
       AutoCloseable lock = io.lock(path);
       boolean done = false;
       try {
-        DiskIdentity identity = there ? read(io, path) : write(io, path, owner, ids);
+        DiskIdentity identity = hasIdentityFile ? read(io, path) : write(io, path, owner, ids);
         if (!identity.node().equals(owner)) {
           throw new MillraceException(
               ErrorCode.ACCESS_DENIED,
@@ -143,7 +143,7 @@ record DiskFolder(CheckedDisk io, Path path, DiskIdentity identity) {
   }
 
   /// Writes the fencing token. A failure is only logged.
-  void keep(ClusterId cluster, FencingToken fencingToken) {
+  void storeFencingToken(ClusterId cluster, FencingToken fencingToken) {
     try {
       replace(io, path, FENCING_TOKEN, fencingToken.encode(cluster));
     } catch (IOException e) {

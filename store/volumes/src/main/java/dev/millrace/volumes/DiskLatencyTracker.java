@@ -10,7 +10,7 @@ import java.util.function.Supplier;
 /// Thread-safe, and reading the figures never waits for the disk.
 final class DiskLatencyTracker {
   /// A disk counts as slow if an operation takes longer than this.
-  static final Duration SLOW = Duration.ofSeconds(10);
+  static final Duration SLOW_THRESHOLD = Duration.ofSeconds(10);
 
   /// How long the duration of the last finished operation counts toward `delay()`.
   private static final Duration RECENT = Duration.ofMinutes(1);
@@ -59,11 +59,11 @@ final class DiskLatencyTracker {
   }
 
   static boolean isSlow(Duration delay) {
-    return delay.compareTo(SLOW) > 0;
+    return delay.compareTo(SLOW_THRESHOLD) > 0;
   }
 
   /// Whether an operation in progress has been running for longer than `SLOW`.
-  boolean hangs() {
+  boolean isHung() {
     return isSlow(oldest());
   }
 

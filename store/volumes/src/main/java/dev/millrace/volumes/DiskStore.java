@@ -165,8 +165,8 @@ public final class DiskStore implements ChunkStore {
     FencingToken known =
         fencingToken != null ? fencingToken : folder.fencingToken(cluster).orElse(null);
     if (known == null || known.isOlderThan(offered)) {
-      if (!writes.hangs()) {
-        folder.keep(cluster, offered);
+      if (!writes.isHung()) {
+        folder.storeFencingToken(cluster, offered);
       }
       known = offered;
     }
@@ -203,15 +203,15 @@ public final class DiskStore implements ChunkStore {
     }
   }
 
-  boolean hasUnnotedDamage(VolumeId id) {
+  boolean hasUnrecordedDamage(VolumeId id) {
     DiskVolume volume = volumes.get(id);
-    return volume != null && volume.damaged.unnoted() > 0;
+    return volume != null && volume.damaged.unrecordedFindings() > 0;
   }
 
-  void markUnnotedDamage(VolumeId id) {
+  void markUnrecordedDamage(VolumeId id) {
     DiskVolume volume = volumes.get(id);
     if (volume != null) {
-      volume.damaged.addUnnoted(1);
+      volume.damaged.addUnrecorded(1);
     }
   }
 
@@ -453,8 +453,8 @@ public final class DiskStore implements ChunkStore {
   }
 
   /// The number of times that volume statistics have been computed. Tests use it to measure work.
-  long surveys() {
-    return context.totals().surveys.sum();
+  long statisticsComputations() {
+    return context.totals().statisticsComputations.sum();
   }
 
   @Override

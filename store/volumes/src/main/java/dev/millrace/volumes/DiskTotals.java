@@ -16,7 +16,7 @@ final class DiskTotals {
   final LongAdder syncs = new LongAdder();
 
   /// The number of times that volume statistics have been computed.
-  final LongAdder surveys = new LongAdder();
+  final LongAdder statisticsComputations = new LongAdder();
 
   private final Set<DiskVolume> changed = ConcurrentHashMap.newKeySet();
   private final ReentrantLock lock = new ReentrantLock();
@@ -25,7 +25,7 @@ final class DiskTotals {
   private Sum sum = Sum.ZERO;
 
   @GuardedBy("lock")
-  private final IdentityHashMap<DiskVolume, Sum> counted = new IdentityHashMap<>();
+  private final IdentityHashMap<DiskVolume, Sum> countedPerVolume = new IdentityHashMap<>();
 
   private record Sum(
       long volumes, long chunks, long liveBytes, long garbageBytes, long damagedChunks) {
@@ -53,7 +53,7 @@ final class DiskTotals {
   void add(DiskVolume volume) {
     lock.lock();
     try {
-      counted.put(volume, Sum.ZERO);
+      countedPerVolume.put(volume, Sum.ZERO);
       changed.add(volume);
     } finally {
       lock.unlock();
@@ -63,8 +63,8 @@ final class DiskTotals {
   void remove(DiskVolume volume) {
     lock.lock();
     try {
-      sum = sum.plus(counted.getOrDefault(volume, Sum.ZERO), -1);
-      counted.remove(volume);
+      sum = sum.plus(countedPerVolume.getOrDefault(volume, Sum.ZERO), -1);
+      countedPerVolume.remove(volume);
       changed.remove(volume);
     } finally {
       lock.unlock();
@@ -76,10 +76,10 @@ final class DiskTotals {
     try {
       for (DiskVolume volume : List.copyOf(changed)) {
         changed.remove(volume);
-        Sum before = counted.get(volume);
+        Sum before = countedPerVolume.get(volume);
         if (before != null) {
           Sum now = Sum.of(volume.usage());
-          counted.put(volume, now);
+          countedPerVolume.put(volume, now);
           sum = sum.plus(before, -1).plus(now, 1);
         }
       }

@@ -55,7 +55,7 @@ final class DiskVolume {
   final VolumeStatsCache statsCache = new VolumeStatsCache(this);
 
   /// Signalled when a pending append finishes or fails.
-  final Condition arrived = lock.newCondition();
+  final Condition appendFinished = lock.newCondition();
 
   /// Lets one compaction or scrub run at a time.
   final ReentrantLock maintenance = new ReentrantLock();
@@ -80,7 +80,7 @@ final class DiskVolume {
   private final WriteAdmission admission;
   final DamagedChunks damaged = new DamagedChunks(this);
 
-  private volatile @Nullable String readOnly;
+  private volatile @Nullable String readOnlyReason;
   private volatile @Nullable String indexDamage;
   private volatile boolean unreadable;
   private volatile boolean opened;
@@ -99,7 +99,7 @@ final class DiskVolume {
   }
 
   /// Marks the index as fully loaded, which allows it to be saved.
-  void opened() {
+  void markOpened() {
     opened = true;
   }
 
@@ -127,10 +127,10 @@ final class DiskVolume {
 
   /// Writes the chunks in order, and syncs them together. If a chunk fails, the chunks before it
   /// are still stored.
-  void append(List<EncryptedChunk> chunks, long epoch, long fullBytes) {
+  void append(List<EncryptedChunk> chunks, long epoch, long maxVolumeBytes) {
     beginChange();
     try {
-      new Appender(this).append(chunks, epoch, fullBytes);
+      new Appender(this).append(chunks, epoch, maxVolumeBytes);
     } finally {
       endChange();
     }
@@ -140,7 +140,7 @@ final class DiskVolume {
   @GuardedBy("lock")
   void awaitArrivals() {
     while (index.expectsAny()) {
-      arrived.awaitUninterruptibly();
+      appendFinished.awaitUninterruptibly();
     }
   }
 
@@ -237,14 +237,14 @@ final class DiskVolume {
   private void write(Reservation reservation, IndexManifest.LastRecord record, Write write) {
     Segment segment = reservation.segment();
     boolean done = false;
-    boolean touched = true;
+    boolean mayHaveWritten = true;
     try {
       checkOpen();
       segment.file.whileOpen(write);
       done = true;
     } catch (IOException e) {
-      touched = IoFailure.of(e) != IoFailure.NO_HANDLE;
-      if (IoFailure.isLasting(e)) {
+      mayHaveWritten = IoFailure.of(e) != IoFailure.NO_HANDLE;
+      if (IoFailure.isPermanent(e)) {
         turnReadOnly("write to " + segment.path() + ": " + IoFailure.text(e));
       }
       throw IoFailure.explain("append to", segment.path(), e);
@@ -252,7 +252,7 @@ final class DiskVolume {
       if (done) {
         written(reservation, record);
       } else {
-        giveUp(reservation, touched);
+        releaseFailedExtent(reservation, mayHaveWritten);
       }
     }
   }
@@ -270,14 +270,14 @@ final class DiskVolume {
   /// Releases the extent of a failed write by truncating or zeroing it, so that no scan finds a
   /// partial record. If that also fails, the extent stays *in flight*, and a later scan treats its
   /// contents as an unfinished write.
-  private void giveUp(Reservation reservation, boolean touched) {
+  private void releaseFailedExtent(Reservation reservation, boolean mayHaveWritten) {
     Segment segment = reservation.segment();
     ExtentTracker.Extent extent = reservation.extent();
     try {
       lock.lock();
       try {
         if (segment.extentTracker.retract(extent)) {
-          if (touched) {
+          if (mayHaveWritten) {
             segment.file.truncate(segment.extentTracker.tail());
           }
           return;
@@ -285,7 +285,7 @@ final class DiskVolume {
       } finally {
         lock.unlock();
       }
-      if (touched) {
+      if (mayHaveWritten) {
         context.records().writeZeros(segment.file, extent.offset, extent.end());
       }
       written(reservation, IndexManifest.LastRecord.NONE);
@@ -435,28 +435,28 @@ final class DiskVolume {
 
   void checkWritable() {
     checkOpen();
-    if (readOnly != null) {
+    if (readOnlyReason != null) {
       throw new MillraceException(
           ErrorCode.READ_ONLY,
           "volume %s: read-only since an error (%s): check the disk, then restart the node"
-              .formatted(id, readOnly));
+              .formatted(id, readOnlyReason));
     }
   }
 
   void turnReadOnly(String reason) {
-    if (readOnly == null && !closed) {
-      readOnly = reason;
+    if (readOnlyReason == null && !closed) {
+      readOnlyReason = reason;
       LOG.error("event=volume-readonly volume={} folder={} reason=\"{}\"", id, folder, reason);
     }
   }
 
   boolean writable() {
-    return readOnly == null && !unreadable;
+    return readOnlyReason == null && !unreadable;
   }
 
   /// Whether the in-memory index is known to match the segments, so that it is safe to save.
-  boolean isSound() {
-    return opened && !closed && readOnly == null && indexDamage == null;
+  boolean isIndexSafeToSave() {
+    return opened && !closed && readOnlyReason == null && indexDamage == null;
   }
 
   /// Records that an index run is unreadable. [DiskStore] then reopens the volume, rebuilds the
@@ -498,8 +498,8 @@ final class DiskVolume {
         damaged.add(local);
       }
     }
-    damaged.addUnnoted(old.damaged.unnoted());
-    String reason = old.readOnly;
+    damaged.addUnrecorded(old.damaged.unrecordedFindings());
+    String reason = old.readOnlyReason;
     if (reason != null) {
       turnReadOnly(reason);
     }
@@ -510,7 +510,7 @@ final class DiskVolume {
   }
 
   /// Closes the volume's files if it is empty and no append is pending. Returns whether it did.
-  boolean abandon() {
+  boolean closeIfEmpty() {
     runLock.lock();
     lock.lock();
     try {
@@ -553,7 +553,7 @@ final class DiskVolume {
     changing.writeLock().lock();
     lock.lock();
     try {
-      if (opened && !closed && readOnly == null && needsRebuild()) {
+      if (opened && !closed && readOnlyReason == null && needsRebuild()) {
         segments.mark(); // so the rebuild doesn't mistake damage for a torn write
       }
       closeFiles();

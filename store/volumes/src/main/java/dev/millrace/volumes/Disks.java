@@ -65,12 +65,12 @@ public final class Disks implements ChunkStore {
       }
       for (DiskStore other : disks) {
         if (other.id().equals(disk.id())) {
-          throw copy(disk, other, "disk " + disk.id());
+          throw duplicateError(disk, other, "disk " + disk.id());
         }
         for (VolumeUsage volume : disk.volumes()) {
-          boolean twice = other.holds(volume.id());
-          if (twice && !disk.abandon(volume.id()) && !other.abandon(volume.id())) {
-            throw copy(disk, other, "volume " + volume.id());
+          boolean onBothDisks = other.holds(volume.id());
+          if (onBothDisks && !disk.abandon(volume.id()) && !other.abandon(volume.id())) {
+            throw duplicateError(disk, other, "volume " + volume.id());
           }
         }
       }
@@ -97,7 +97,7 @@ public final class Disks implements ChunkStore {
     absent.remove(folder);
   }
 
-  private static MillraceException copy(DiskStore disk, DiskStore other, String what) {
+  private static MillraceException duplicateError(DiskStore disk, DiskStore other, String what) {
     return new MillraceException(
         ErrorCode.PRECONDITION_FAILED,
         "disk %s: %s is on %s too: disconnect one of the two copies"
@@ -124,7 +124,7 @@ public final class Disks implements ChunkStore {
   /// Returns the disk that holds a volume. Returns empty if no disk holds it, or if the node has
   /// only one disk. Does not block.
   public Optional<DiskId> diskOf(VolumeId volume) {
-    return Optional.ofNullable(disks.size() > 1 ? holding(volume) : null).map(DiskStore::id);
+    return Optional.ofNullable(disks.size() > 1 ? diskHolding(volume) : null).map(DiskStore::id);
   }
 
   /// Like `diskOf`, but fails at once if the disk is hung, so that more calls don't pile up behind
@@ -133,8 +133,8 @@ public final class Disks implements ChunkStore {
   /// @throws MillraceException UNAVAILABLE if the disk's writes (or reads, if `write` is false) are
   ///   hung
   public Optional<DiskId> diskFor(VolumeId volume, boolean write) {
-    DiskStore disk = holding(volume);
-    if (disk != null && (write ? disk.writes : disk.reads).hangs()) {
+    DiskStore disk = diskHolding(volume);
+    if (disk != null && (write ? disk.writes : disk.reads).isHung()) {
       throw new MillraceException(
           ErrorCode.UNAVAILABLE,
           "disk %s: a call has waited for it for %s s: check the disk"
@@ -143,7 +143,7 @@ public final class Disks implements ChunkStore {
     return diskOf(volume);
   }
 
-  private @Nullable DiskStore holding(VolumeId volume) {
+  private @Nullable DiskStore diskHolding(VolumeId volume) {
     for (DiskStore disk : disks) {
       if (disk.holds(volume)) {
         return disk;
@@ -154,9 +154,9 @@ public final class Disks implements ChunkStore {
 
   @Override
   public void enter(VolumeId volume, VolumeEpoch epoch) {
-    DiskStore disk = holding(volume);
+    DiskStore disk = diskHolding(volume);
     if (disk == null) {
-      place(volume, epoch);
+      createOnce(volume, epoch);
     } else {
       disk.enter(volume, epoch);
     }
@@ -164,12 +164,12 @@ public final class Disks implements ChunkStore {
 
   /// Creates a volume, unless a concurrent call has already done so. No lock is held while waiting
   /// for a disk, so volumes can still be created on the other disks.
-  private void place(VolumeId volume, VolumeEpoch epoch) {
+  private void createOnce(VolumeId volume, VolumeEpoch epoch) {
     CompletableFuture<Boolean> own = new CompletableFuture<>();
     for (var other = claim(volume, own); other != null; other = claim(volume, own)) {
       if (!other
           .copy()
-          .completeOnTimeout(false, DiskLatencyTracker.SLOW.toSeconds(), TimeUnit.SECONDS)
+          .completeOnTimeout(false, DiskLatencyTracker.SLOW_THRESHOLD.toSeconds(), TimeUnit.SECONDS)
           .join()) {
         throw new MillraceException(
             ErrorCode.UNAVAILABLE,
@@ -177,11 +177,11 @@ public final class Disks implements ChunkStore {
       }
     }
     try {
-      DiskStore there = holding(volume);
-      if (there == null) {
+      DiskStore existing = diskHolding(volume);
+      if (existing == null) {
         create(volume, epoch);
       } else {
-        there.enter(volume, epoch);
+        existing.enter(volume, epoch);
       }
     } finally {
       placing.remove(volume);
@@ -233,24 +233,24 @@ public final class Disks implements ChunkStore {
   }
 
   private void append(VolumeId volume, Consumer<DiskStore> write) {
-    DiskStore disk = receiver(volume);
+    DiskStore disk = requireDisk(volume);
     try {
       write.accept(disk);
     } catch (MillraceException e) {
-      DiskStore roomy = bestDisk(List.of(disk));
-      if (e.code() == ErrorCode.DISK_FULL && roomy != null && spare(roomy.info()) > 0) {
+      DiskStore alternative = bestDisk(List.of(disk));
+      if (e.code() == ErrorCode.DISK_FULL && alternative != null && spare(alternative.info()) > 0) {
         throw new MillraceException(
             ErrorCode.VOLUME_FULL,
             "volume %s: its disk %s is full, %s is not: take another volume"
-                .formatted(volume, disk.path(), roomy.path()),
+                .formatted(volume, disk.path(), alternative.path()),
             e);
       }
       throw e;
     }
   }
 
-  private DiskStore receiver(VolumeId volume) {
-    DiskStore disk = holding(volume);
+  private DiskStore requireDisk(VolumeId volume) {
+    DiskStore disk = diskHolding(volume);
     if (disk == null) {
       throw WriteAdmission.stale(volume, "is on no disk of this node");
     }
@@ -260,30 +260,30 @@ public final class Disks implements ChunkStore {
   /// Stores another member's copy of a chunk that is missing or damaged on this node, and verifies
   /// it by reading it back. Fails like [#append], but never with VOLUME_FULL.
   public void restore(EncryptedChunk copy, long epoch) {
-    receiver(copy.id().volume()).restore(List.of(copy), epoch);
+    requireDisk(copy.id().volume()).restore(List.of(copy), epoch);
   }
 
   /// Restores a batch of copies, with one sync for all of them.
   public void restoreAll(ChunkBatch copies, long epoch) {
-    receiver(copies.volume()).restore(copies.chunks(), epoch);
+    requireDisk(copies.volume()).restore(copies.chunks(), epoch);
   }
 
   /// Returns the number of chunks in a volume, or 0 if this node doesn't have the volume.
   public long chunkCount(VolumeId volume) {
-    DiskStore disk = holding(volume);
+    DiskStore disk = diskHolding(volume);
     return disk == null ? 0 : disk.chunkCount(volume);
   }
 
   /// The chunks of a volume that a read or a scrub has found damaged.
   public ChunkSet damaged(VolumeId volume) {
-    DiskStore disk = holding(volume);
+    DiskStore disk = diskHolding(volume);
     return disk == null ? ChunkSet.EMPTY : disk.damaged(volume);
   }
 
   /// Marks a chunk as damaged because a previous process found it to be. Successfully reading the
   /// whole chunk clears the mark.
   public void markDamaged(ChunkId id) {
-    DiskStore disk = holding(id.volume());
+    DiskStore disk = diskHolding(id.volume());
     if (disk != null) {
       disk.markDamaged(id);
     }
@@ -292,14 +292,14 @@ public final class Disks implements ChunkStore {
   /// Whether a volume has damaged chunks that [#damaged] doesn't list, because the node's memory
   /// budget for tracking them is used up.
   public boolean hasUnnotedDamage(VolumeId volume) {
-    DiskStore disk = holding(volume);
-    return disk != null && disk.hasUnnotedDamage(volume);
+    DiskStore disk = diskHolding(volume);
+    return disk != null && disk.hasUnrecordedDamage(volume);
   }
 
   /// Restores the [#hasUnnotedDamage] state that a previous process recorded. A scrub of the volume
   /// clears it.
   public void markUnnotedDamage(VolumeId volume) {
-    disks.forEach(disk -> disk.markUnnotedDamage(volume));
+    disks.forEach(disk -> disk.markUnrecordedDamage(volume));
   }
 
   /// Returns the percentage of the volumes' heap budget that is in use. At 100, new volumes are
@@ -311,33 +311,33 @@ public final class Disks implements ChunkStore {
   /// Whether this node has the chunk and it isn't known to be damaged. If [#hasUnnotedDamage] is
   /// true for its volume, the chunk is read to find out.
   public boolean isIntact(ChunkId id) {
-    DiskStore disk = holding(id.volume());
+    DiskStore disk = diskHolding(id.volume());
     return disk != null && disk.isIntact(id);
   }
 
   @Override
   public void drop(VolumeId volume, long epoch) {
     for (DiskStore disk : disks) {
-      if (disk.holds(volume) || !disk.writes.hangs()) {
+      if (disk.holds(volume) || !disk.writes.isHung()) {
         disk.drop(volume, epoch);
       }
     }
   }
 
-  private @Nullable DiskStore bestDisk(List<DiskStore> but) {
+  private @Nullable DiskStore bestDisk(List<DiskStore> excluded) {
     return disks.stream()
-        .filter(disk -> !but.contains(disk) && disk.info().writable())
+        .filter(disk -> !excluded.contains(disk) && disk.info().writable())
         .max(
             Comparator.comparing(
                     (DiskStore disk) -> !DiskLatencyTracker.isSlow(disk.writes.delay()))
-                .thenComparingLong(Disks::furtherVolumes)
+                .thenComparingLong(Disks::volumesThatFit)
                 .thenComparing(disk -> disk.usage().volumes(), Comparator.reverseOrder()))
         .orElse(null);
   }
 
   /// Returns how many more full volumes would fit on the disk. Ties go to the disk with fewer
   /// volumes, because recently created volumes haven't used their space yet.
-  private static long furtherVolumes(DiskStore disk) {
+  private static long volumesThatFit(DiskStore disk) {
     return Math.floorDiv(spare(disk.info()), disk.volumeBytes());
   }
 
@@ -346,7 +346,7 @@ public final class Disks implements ChunkStore {
   }
 
   private DiskStore find(ChunkId id) {
-    DiskStore disk = holding(id.volume());
+    DiskStore disk = diskHolding(id.volume());
     if (disk == null) {
       throw new MillraceException(
           ErrorCode.NO_SUCH_KEY,
@@ -374,19 +374,19 @@ public final class Disks implements ChunkStore {
 
   @Override
   public Optional<ChunkInfo> stat(ChunkId id) {
-    DiskStore disk = holding(id.volume());
+    DiskStore disk = diskHolding(id.volume());
     return disk == null ? Optional.empty() : disk.stat(id);
   }
 
   @Override
   public boolean contains(ChunkId id) {
-    DiskStore disk = holding(id.volume());
+    DiskStore disk = diskHolding(id.volume());
     return disk != null && disk.contains(id);
   }
 
   @Override
   public void delete(ChunkId id) {
-    DiskStore disk = holding(id.volume());
+    DiskStore disk = diskHolding(id.volume());
     if (disk != null) {
       disk.delete(id);
     }
@@ -402,7 +402,7 @@ public final class Disks implements ChunkStore {
 
   @Override
   public List<ChunkId> chunks(VolumeId volume, @Nullable ChunkId after, int limit) {
-    DiskStore disk = holding(volume);
+    DiskStore disk = diskHolding(volume);
     return disk == null ? List.of() : disk.chunks(volume, after, limit);
   }
 
@@ -413,7 +413,7 @@ public final class Disks implements ChunkStore {
 
   @Override
   public ScrubReport scrub(VolumeId volume, ScrubThrottle throttle, ChunkRepair repair) {
-    DiskStore disk = holding(volume);
+    DiskStore disk = diskHolding(volume);
     return disk == null ? ScrubReport.NOTHING : disk.scrub(volume, throttle, repair);
   }
 

@@ -46,8 +46,8 @@ interface Entries {
   /// Merges the sources, keeping only the newest entry for each id.
   ///
   /// @param sources ordered from newest to oldest
-  /// @param deletions whether to include ids whose newest entry is a deletion
-  static Entries newest(List<Entries> sources, boolean deletions) throws IOException {
+  /// @param includeDeletions whether to include ids whose newest entry is a deletion
+  static Entries newest(List<Entries> sources, boolean includeDeletions) throws IOException {
     Entries all = merged(sources);
     return new Entries() {
       private @Nullable IndexEntry previous;
@@ -57,7 +57,7 @@ interface Entries {
         for (IndexEntry entry = all.next(); entry != null; entry = all.next()) {
           boolean first = previous == null || previous.local() != entry.local();
           previous = entry;
-          if (first && (deletions || !entry.isDeletion())) {
+          if (first && (includeDeletions || !entry.isDeletion())) {
             return entry;
           }
         }

@@ -13,7 +13,7 @@ import java.nio.file.Path;
 /// space is short, it is queried for every write, so freed space is noticed at once.
 final class FreeSpace {
   private static final long PLENTY_BYTES = 256 * ByteUnits.MIB;
-  private static final long MAX_AGE_NANOS = 100_000_000;
+  private static final long MAX_SAMPLE_AGE_NANOS = 100_000_000;
 
   private final DiskIo io;
   private final Path folder;
@@ -43,7 +43,7 @@ final class FreeSpace {
   /// @throws MillraceException DISK_FULL if there isn't enough space
   synchronized void claim(long bytes) {
     remainingBytes -= bytes;
-    if (remainingBytes < PLENTY_BYTES || clock.nanoTime() - sampledNanos > MAX_AGE_NANOS) {
+    if (remainingBytes < PLENTY_BYTES || clock.nanoTime() - sampledNanos > MAX_SAMPLE_AGE_NANOS) {
       DiskIo.Space space = sample();
       sampledNanos = clock.nanoTime();
       remainingBytes =

@@ -24,10 +24,10 @@ final class GroupCommit {
   private final Condition done = lock.newCondition();
 
   @GuardedBy("lock")
-  private long written;
+  private long lastTicket;
 
   @GuardedBy("lock")
-  private long durable;
+  private long durableTicket;
 
   @GuardedBy("lock")
   private boolean syncing;
@@ -47,15 +47,15 @@ final class GroupCommit {
   void commit() throws IOException {
     lock.lock();
     try {
-      long ticket = ++written;
+      long ticket = ++lastTicket;
       if (!syncing && failure == null) {
         syncing = true;
         executor.execute(this::syncAll);
       }
-      while (durable < ticket && failure == null) {
+      while (durableTicket < ticket && failure == null) {
         done.awaitUninterruptibly();
       }
-      if (durable < ticket) {
+      if (durableTicket < ticket) {
         String text = failure instanceof IOException e ? IoFailure.text(e) : "sync failed";
         throw new IOException(text, failure);
       }
@@ -80,8 +80,8 @@ final class GroupCommit {
   private long nextTarget() {
     lock.lock();
     try {
-      syncing = failure == null && durable < written;
-      return syncing ? written : 0;
+      syncing = failure == null && durableTicket < lastTicket;
+      return syncing ? lastTicket : 0;
     } finally {
       lock.unlock();
     }
@@ -92,7 +92,7 @@ final class GroupCommit {
     try {
 
       if (thrown == null) {
-        durable = target;
+        durableTicket = target;
       } else {
         failure = thrown;
       }

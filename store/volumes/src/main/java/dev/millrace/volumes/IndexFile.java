@@ -148,11 +148,11 @@ final class IndexFile {
         known.put(state.number(), state);
       }
     }
-    checkLast(manifest.last());
+    checkLastRecord(manifest.last());
     List<IndexRun> runs = manifest.runs().stream().map(run -> new IndexRun(volume, run)).toList();
     try {
       for (IndexRun run : runs) {
-        if (!run.hasItsSize()) {
+        if (!run.hasExpectedSize()) {
           throw new IOException(run.name() + " has another size");
         }
       }
@@ -179,7 +179,7 @@ final class IndexFile {
   }
 
   @GuardedBy("volume.lock")
-  private void checkLast(IndexManifest.LastRecord last) throws IOException {
+  private void checkLastRecord(IndexManifest.LastRecord last) throws IOException {
     Segment segment = volume.segments.get(last.segment());
     if (segment == null) {
       return;

@@ -26,7 +26,7 @@ final class IndexReplay implements AutoCloseable {
   private final StoreBudget budget;
   private final List<IndexEntry> unsorted = new ArrayList<>();
   private final List<IndexRun> sorted = new ArrayList<>();
-  private boolean diskRefuses;
+  private boolean spillFailed;
   private boolean spilled;
 
   IndexReplay(DiskVolume volume) {
@@ -37,14 +37,14 @@ final class IndexReplay implements AutoCloseable {
   void add(Segment segment, RecordHeader header) {
     volume.lock.lock();
     try {
-      note(segment, header);
+      addRecord(segment, header);
     } finally {
       volume.lock.unlock();
     }
   }
 
   @GuardedBy("volume.lock")
-  private void note(Segment segment, RecordHeader header) {
+  private void addRecord(Segment segment, RecordHeader header) {
     volume.context.unsaved().add(volume, header.extentBytes());
     IndexManifest.LastRecord last = IndexFile.lastRecord(segment, header);
     if (last != null) {
@@ -77,9 +77,9 @@ final class IndexReplay implements AutoCloseable {
   }
 
   private void spillUnsorted() throws IOException {
-    boolean all = sorted.size() >= MAX_RUNS;
-    IndexRun run = IndexRun.write(volume, all ? merged() : sortedOnHeap(), false);
-    if (all) {
+    boolean mergeAllRuns = sorted.size() >= MAX_RUNS;
+    IndexRun run = IndexRun.write(volume, mergeAllRuns ? merged() : sortedOnHeap(), false);
+    if (mergeAllRuns) {
       close();
     }
     if (run != null) {
@@ -94,7 +94,7 @@ final class IndexReplay implements AutoCloseable {
   /// @param uncounted the number of entries in memory that the budget doesn't include
   private void spill(DiskVolume.Write write, int uncounted) {
     try {
-      if (!diskRefuses) {
+      if (!spillFailed) {
         write.run();
         spilled = true;
         return;
@@ -102,7 +102,7 @@ final class IndexReplay implements AutoCloseable {
     } catch (IndexRun.Unreadable e) {
       throw volume.indexDamaged(e);
     } catch (IOException e) {
-      diskRefuses = true;
+      spillFailed = true;
       LOG.warn("event=index-unsaved folder={} reason=\"{}\"", volume.folder, IoFailure.text(e));
     }
     if (budget.heldChanges.used() + uncounted >= budget.heldChanges.limit) {
@@ -169,7 +169,8 @@ final class IndexReplay implements AutoCloseable {
     }
     Location best = null;
     for (Location at : records) {
-      if ((best == null || at.supersedes(best)) && targets.stream().noneMatch(it -> it.kills(at))) {
+      if ((best == null || at.supersedes(best))
+          && targets.stream().noneMatch(it -> it.deletes(at))) {
         best = at;
       }
     }
@@ -179,7 +180,7 @@ final class IndexReplay implements AutoCloseable {
     for (Location at : records) {
       Segment segment = at.equals(best) ? null : volume.segments.get(at.segment());
       if (segment != null
-          && targets.stream().noneMatch(it -> it.segment() == at.segment() && it.kills(at))) {
+          && targets.stream().noneMatch(it -> it.segment() == at.segment() && it.deletes(at))) {
         segment.unsettled = true;
       }
     }

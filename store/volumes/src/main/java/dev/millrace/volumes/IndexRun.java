@@ -86,7 +86,7 @@ final class IndexRun {
     return file.name();
   }
 
-  boolean hasItsSize() throws IOException {
+  boolean hasExpectedSize() throws IOException {
     return file.size() == pageCount() * IndexPage.BYTES;
   }
 
@@ -136,10 +136,10 @@ final class IndexRun {
     int high = entriesIn(search(local, page)) - 1;
     while (low <= high) {
       int middle = (low + high) >>> 1;
-      long there = page.getLong(middle * IndexEntry.BYTES);
-      if (there == local) {
+      long middleId = page.getLong(middle * IndexEntry.BYTES);
+      if (middleId == local) {
         return IndexEntry.decode(page, middle * IndexEntry.BYTES);
-      } else if (below(there, local)) {
+      } else if (below(middleId, local)) {
         low = middle + 1;
       } else {
         high = middle - 1;
@@ -156,11 +156,11 @@ final class IndexRun {
     long lowLocal = state.firstLocal();
     long highLocal = state.lastLocal();
     for (int step = 0; ; step++) {
-      double share =
+      double fraction =
           step < INTERPOLATED_STEPS
               ? ((local - lowLocal) >>> 1) / (((highLocal - lowLocal) >>> 1) + 1.0)
               : 0.5;
-      long guess = Math.clamp(low + (long) (share * (high - low + 1)), low, high);
+      long guess = Math.clamp(low + (long) (fraction * (high - low + 1)), low, high);
       read(guess, page);
       long first = page.getLong(0);
       long last = page.getLong((entriesIn(guess) - 1) * IndexEntry.BYTES);
@@ -185,7 +185,7 @@ final class IndexRun {
   }
 
   /// Returns a cursor that starts at most one page before the given id.
-  Entries near(long local) throws IOException {
+  Entries cursorNear(long local) throws IOException {
     return new Cursor(below(local, state.firstLocal()) ? 0 : search(local, pages(1)));
   }
 

@@ -32,7 +32,7 @@ final class IndexScan {
       return List.of();
     }
     long from = after == null ? 0 : after.local() + 1;
-    return reading(
+    return withEntries(
         () -> view(from, limit),
         from,
         entries -> {
@@ -67,7 +67,8 @@ final class IndexScan {
         return List.of();
       }
       int limit = volume.context.budget().sortedEntries();
-      List<IndexEntry> page = reading(() -> view(0, Integer.MAX_VALUE), 0, it -> first(it, limit));
+      List<IndexEntry> page =
+          withEntries(() -> view(0, Integer.MAX_VALUE), 0, it -> lowestPlaces(it, limit));
       from = page.size() < limit ? end : page.getLast().place() + 1;
       // Convert lazily, because index entries need only a third of the memory that locations do.
       return new AbstractList<>() {
@@ -86,7 +87,7 @@ final class IndexScan {
       };
     }
 
-    private List<IndexEntry> first(Entries entries, int limit) throws IOException {
+    private List<IndexEntry> lowestPlaces(Entries entries, int limit) throws IOException {
       PriorityQueue<IndexEntry> kept = new PriorityQueue<>(BY_PLACE.reversed());
       long bound = end;
       for (IndexEntry entry = entries.next(); entry != null; entry = entries.next()) {
@@ -132,13 +133,13 @@ final class IndexScan {
     T from(Entries entries) throws IOException;
   }
 
-  private <T> T reading(Supplier<VolumeIndex.View> viewer, long from, Reading<T> reading) {
+  private <T> T withEntries(Supplier<VolumeIndex.View> viewer, long from, Reading<T> reading) {
     volume.runLock.lock();
     try {
       VolumeIndex.View view = viewer.get();
       List<Entries> sources = new ArrayList<>(List.of(Entries.of(view.changes())));
       for (IndexRun run : view.runs()) {
-        sources.add(from == 0 ? run.all() : run.near(from));
+        sources.add(from == 0 ? run.all() : run.cursorNear(from));
       }
       return reading.from(Entries.newest(sources, false));
     } catch (IOException e) {

@@ -27,7 +27,7 @@ enum IoFailure {
   }
 
   /// Whether the disk can no longer be trusted with writes after this failure.
-  static boolean isLasting(IOException e) {
+  static boolean isPermanent(IOException e) {
     IoFailure failure = of(e);
     return failure != FULL && failure != NO_HANDLE;
   }

@@ -24,7 +24,7 @@ final class OpenFiles {
 
   /// The cache size is the process's file handle limit divided by this. A file that is being
   /// written uses three handles, and most handles must be left for sockets and the catalog.
-  private static final int HANDLES_FOR_A_FILE = 16;
+  private static final int HANDLE_LIMIT_DIVISOR = 16;
 
   private static final String LIMIT_LINE = "Max open files";
 
@@ -55,7 +55,7 @@ final class OpenFiles {
       for (String line : Files.readAllLines(Path.of("/proc/self/limits"))) {
         if (line.startsWith(LIMIT_LINE)) {
           String soft = line.substring(LIMIT_LINE.length()).strip().split(" ", 2)[0];
-          return Math.clamp(Long.parseLong(soft) / HANDLES_FOR_A_FILE, MIN_FILES, MAX_FILES);
+          return Math.clamp(Long.parseLong(soft) / HANDLE_LIMIT_DIVISOR, MIN_FILES, MAX_FILES);
         }
       }
     } catch (IOException | NumberFormatException e) {

@@ -21,7 +21,7 @@ final class RecordFile {
 
   /// The most chunk data that is written at once. It leaves space in the buffer for the padding
   /// after the last frame.
-  private static final int PIECE_BYTES = BufferPool.BUFFER_BYTES - ZEROS.length;
+  private static final int MAX_WRITE_BYTES = BufferPool.BUFFER_BYTES - ZEROS.length;
 
   private final BufferPool buffers;
 
@@ -43,8 +43,8 @@ final class RecordFile {
         segment.file.write(buffer.flip(), place.offset());
         return;
       }
-      for (int from = 0; from < chunk.encryptedBytes(); from += PIECE_BYTES) {
-        int length = Math.min(PIECE_BYTES, chunk.encryptedBytes() - from);
+      for (int from = 0; from < chunk.encryptedBytes(); from += MAX_WRITE_BYTES) {
+        int length = Math.min(MAX_WRITE_BYTES, chunk.encryptedBytes() - from);
         buffer.clear().put(chunk.buffer(), from, length);
         if (from + length == chunk.encryptedBytes()) {
           pad(buffer, layout.extentBytes() - layout.dataOffset() - chunk.encryptedBytes());
@@ -143,19 +143,19 @@ final class RecordFile {
   }
 
   /// Reads and verifies a record's header, recovery blob and frame table. Afterwards, `buffer`
-  /// holds at least the first `wanted` bytes of the record.
+  /// holds at least the first `minBytes` bytes of the record.
   private static byte[] readMeta(
-      Segment segment, ChunkId id, Location at, ByteBuffer buffer, int wanted)
+      Segment segment, ChunkId id, Location at, ByteBuffer buffer, int minBytes)
       throws IOException, DamagedRecord {
     RecordLayout layout = at.layout();
     int metaBytes = Math.max(layout.metaBytes(), RecordLayout.GRANULE_BYTES);
-    int length = Math.max(metaBytes, wanted);
-    int got = segment.file.read(buffer.clear().limit(length), at.offset());
-    if (got < layout.metaBytes() || got < wanted) {
-      throw new DamagedRecord("end: the file ends within the record", at.offset() + got);
+    int length = Math.max(metaBytes, minBytes);
+    int bytesRead = segment.file.read(buffer.clear().limit(length), at.offset());
+    if (bytesRead < layout.metaBytes() || bytesRead < minBytes) {
+      throw new DamagedRecord("end: the file ends within the record", at.offset() + bytesRead);
     }
     byte[] meta = new byte[metaBytes];
-    buffer.get(0, meta, 0, Math.min(got, metaBytes));
+    buffer.get(0, meta, 0, Math.min(bytesRead, metaBytes));
     switch (RecordCodec.decode(meta, 0, segment.siteAt(at.offset()))) {
       case Decoded.Intact<RecordHeader>(RecordHeader header) -> {
         if (!(header instanceof RecordHeader.Chunk chunk)
@@ -181,10 +181,10 @@ final class RecordFile {
 
   private static void readFully(Segment segment, long offset, ByteBuffer buffer)
       throws IOException, DamagedRecord {
-    int wanted = buffer.remaining();
-    int got = segment.file.read(buffer, offset);
-    if (got < wanted) {
-      throw new DamagedRecord("end: the file ends within the record", offset + got);
+    int minBytes = buffer.remaining();
+    int bytesRead = segment.file.read(buffer, offset);
+    if (bytesRead < minBytes) {
+      throw new DamagedRecord("end: the file ends within the record", offset + bytesRead);
     }
   }
 

@@ -26,7 +26,8 @@ final class Scrub {
   private long bytes;
 
   /// The number of repaired chunks that are listed in `damaged`.
-  private long repaired;
+  private long listedRepairs;
+
   private long damagedCount;
   private long repairedCount;
 
@@ -41,14 +42,14 @@ final class Scrub {
     try {
       volume.checkOpen();
       checkAll();
-      return new ScrubReport(chunks, bytes, damaged, repaired, damagedCount, repairedCount);
+      return new ScrubReport(chunks, bytes, damaged, listedRepairs, damagedCount, repairedCount);
     } finally {
       volume.maintenance.unlock();
     }
   }
 
   private void checkAll() {
-    long unnoted = volume.damaged.unnoted();
+    long earlierUnrecordedFindings = volume.damaged.unrecordedFindings();
     IndexScan.ByPlace scan = new IndexScan(volume).all();
     for (var page = scan.next(); !page.isEmpty(); page = scan.next()) {
       for (VolumeIndex.Entry entry : page) {
@@ -58,7 +59,8 @@ final class Scrub {
         }
       }
     }
-    volume.damaged.addUnnoted(-unnoted); // Any remaining damage was just found again.
+    volume.damaged.addUnrecorded(
+        -earlierUnrecordedFindings); // Any remaining damage was just found again.
   }
 
   private boolean check(Segment segment, VolumeIndex.Entry entry) {
@@ -78,14 +80,14 @@ final class Scrub {
       }
       volume.clearDamage(entry.id());
     } catch (DamagedRecord e) {
-      found(segment, entry, e);
+      handleDamage(segment, entry, e);
     } catch (IOException e) {
-      found(segment, entry, new DamagedRecord(e, at.offset()));
+      handleDamage(segment, entry, new DamagedRecord(e, at.offset()));
     }
     return throttle.proceed(at.layout().extentBytes());
   }
 
-  private void found(Segment segment, VolumeIndex.Entry entry, DamagedRecord e) {
+  private void handleDamage(Segment segment, VolumeIndex.Entry entry, DamagedRecord e) {
     if (!entry.at().equals(volume.locate(entry.id()))) {
       return; // The chunk was deleted or replaced in the meantime.
     }
@@ -93,11 +95,11 @@ final class Scrub {
     damagedCount++;
     if (repaired(entry, damage)) {
       repairedCount++;
-      if (repaired < ScrubReport.MAX_NAMED) {
-        repaired++;
+      if (listedRepairs < ScrubReport.MAX_LISTED) {
+        listedRepairs++;
         damaged.add(damage);
       }
-    } else if (damaged.size() - repaired < ScrubReport.MAX_NAMED) {
+    } else if (damaged.size() - listedRepairs < ScrubReport.MAX_LISTED) {
       damaged.add(damage);
     }
   }

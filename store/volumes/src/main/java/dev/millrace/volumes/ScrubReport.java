@@ -17,7 +17,7 @@ public record ScrubReport(
     long damagedCount,
     long repairedCount) {
   /// A report lists at most this many repaired chunks, and at most this many unrepaired chunks.
-  public static final int MAX_NAMED = 10_000;
+  public static final int MAX_LISTED = 10_000;
 
   static final ScrubReport NOTHING = new ScrubReport(0, 0, List.of(), 0, 0, 0);
 

@@ -32,7 +32,7 @@ final class Segment {
 
   /// The number of chunks that have reserved space here but aren't in the index yet. Guarded by the
   /// volume's lock.
-  int arriving;
+  int unpublishedChunks;
 
   /// Whether the segment may hold dead records that have no tombstone, which happens when
   /// compaction has copied chunks out of it. Guarded by the volume's lock.
@@ -42,7 +42,7 @@ final class Segment {
 
   // Guarded by the volume's lock.
   private @Nullable GroupCommit commit;
-  private Map<Long, Integer> tombstones = Map.of();
+  private Map<Long, Integer> tombstoneCountsByTarget = Map.of();
   private long liveBytes;
   private long markedThrough = SegmentHeader.BLOCK_BYTES;
 
@@ -109,7 +109,7 @@ final class Segment {
 
   /// Discards the [GroupCommit] object to save memory. May be called only if no write is in
   /// progress and no sync has failed.
-  void rest() {
+  void releaseGroupCommit() {
     commit = null;
   }
 
@@ -125,13 +125,14 @@ final class Segment {
         liveBytes,
         markedThrough >= extentTracker.tail(),
         unsettled,
-        tombstones);
+        tombstoneCountsByTarget);
   }
 
   void load(IndexManifest.SegmentState state) {
     liveBytes = state.liveBytes();
     unsettled = state.unsettled();
-    tombstones = state.tombstones().isEmpty() ? Map.of() : new HashMap<>(state.tombstones());
+    tombstoneCountsByTarget =
+        state.tombstones().isEmpty() ? Map.of() : new HashMap<>(state.tombstones());
     markedThrough = state.marked() ? state.lengthBytes() : SegmentHeader.BLOCK_BYTES;
   }
 
@@ -140,16 +141,16 @@ final class Segment {
   }
 
   void addTombstone(long targetSegment) {
-    if (tombstones.isEmpty()) {
-      tombstones = new HashMap<>();
+    if (tombstoneCountsByTarget.isEmpty()) {
+      tombstoneCountsByTarget = new HashMap<>();
     }
-    tombstones.merge(targetSegment, 1, Integer::sum);
+    tombstoneCountsByTarget.merge(targetSegment, 1, Integer::sum);
   }
 
   /// Stops counting tombstones whose target segment has been deleted, which makes them garbage.
-  void forgetTombstonesFor(LongPredicate gone) {
-    if (!tombstones.isEmpty()) {
-      tombstones.keySet().removeIf(gone::test);
+  void forgetTombstonesFor(LongPredicate isDeleted) {
+    if (!tombstoneCountsByTarget.isEmpty()) {
+      tombstoneCountsByTarget.keySet().removeIf(isDeleted::test);
     }
   }
 
@@ -159,7 +160,7 @@ final class Segment {
 
   private long tombstoneBytes() {
     long count = 0;
-    for (int ofTarget : tombstones.values()) {
+    for (int ofTarget : tombstoneCountsByTarget.values()) {
       count += ofTarget;
     }
     return RecordLayout.GRANULE_BYTES * count;

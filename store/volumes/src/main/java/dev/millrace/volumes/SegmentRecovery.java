@@ -31,18 +31,19 @@ final class SegmentRecovery {
   private final DiskVolume volume;
   private final Segment segment;
   private final long size;
-  private final Consumer<RecordHeader> good;
+  private final Consumer<RecordHeader> onAccepted;
   private final List<Damage> damage = new ArrayList<>();
   private final List<SegmentScan.Gap> wipes = new ArrayList<>();
   private final List<SegmentScan.Found> unsynced = new ArrayList<>();
   private byte[] scratch = new byte[0];
-  private long durable;
+  private long durableThrough;
   private long tail;
   private long markEnd;
 
-  /// @param good receives each accepted record, in file order
-  SegmentRecovery(DiskVolume volume, Segment segment, long size, Consumer<RecordHeader> good) {
-    this.good = good;
+  /// @param onAccepted receives each accepted record, in file order
+  SegmentRecovery(
+      DiskVolume volume, Segment segment, long size, Consumer<RecordHeader> onAccepted) {
+    this.onAccepted = onAccepted;
     this.volume = volume;
     this.segment = segment;
     this.size = size;
@@ -56,22 +57,24 @@ final class SegmentRecovery {
   /// before `start` is already known.
   void examine(long start) throws IOException {
     SegmentScan scan = SegmentScan.tolerant(segment, size);
-    durable = start;
-    ArrayDeque<SegmentScan.Found> above = new ArrayDeque<>();
+    durableThrough = start;
+    ArrayDeque<SegmentScan.Found> beyondDurable = new ArrayDeque<>();
     scan.run(
         start,
         found -> {
-          durable = Math.max(durable, found.header().place().durableThrough());
-          above.addLast(found);
-          while (!above.isEmpty() && above.getFirst().end() <= durable) {
-            accept(above.removeFirst());
+          durableThrough = Math.max(durableThrough, found.header().place().durableThrough());
+          beyondDurable.addLast(found);
+          while (!beyondDurable.isEmpty() && beyondDurable.getFirst().end() <= durableThrough) {
+            accept(beyondDurable.removeFirst());
           }
         });
-    durable = Math.max(durable, scan.unreadableEnd()); // Never wipe an unreadable region.
-    tail = Math.max(tail, durable);
-    for (SegmentScan.Found found : above) {
+    durableThrough =
+        Math.max(durableThrough, scan.unreadableEnd()); // Never wipe an unreadable region.
+    tail = Math.max(tail, durableThrough);
+    for (SegmentScan.Found found : beyondDurable) {
       try {
-        if (found.header() instanceof RecordHeader.Chunk chunk && torn(found, chunk)) {
+        if (found.header() instanceof RecordHeader.Chunk chunk
+            && checkTornAndPlanWipe(found, chunk)) {
           continue;
         }
         unsynced.add(found);
@@ -82,21 +85,24 @@ final class SegmentRecovery {
       accept(found);
     }
     for (SegmentScan.Gap gap : scan.gaps()) {
-      if (gap.from() >= durable) {
+      if (gap.from() >= durableThrough) {
         wipes.add(gap);
       } else {
         damage.add(new Damage(null, segment.path(), gap.from(), gap.what()));
       }
     }
-    if (size < durable) {
+    if (size < durableThrough) {
       damage.add(
           new Damage(
-              null, segment.path(), size, "end: the file had at least " + durable + " bytes"));
+              null,
+              segment.path(),
+              size,
+              "end: the file had at least " + durableThrough + " bytes"));
     }
   }
 
   private void accept(SegmentScan.Found found) {
-    good.accept(found.header());
+    onAccepted.accept(found.header());
     if (found.header() instanceof RecordHeader.Mark) {
       markEnd = found.end();
     }
@@ -113,7 +119,8 @@ final class SegmentRecovery {
     }
   }
 
-  private boolean torn(SegmentScan.Found found, RecordHeader.Chunk chunk) throws IOException {
+  private boolean checkTornAndPlanWipe(SegmentScan.Found found, RecordHeader.Chunk chunk)
+      throws IOException {
     int encryptedBytes = chunk.layout().encryptedBytes();
     if (scratch.length < encryptedBytes) {
       scratch = new byte[encryptedBytes];

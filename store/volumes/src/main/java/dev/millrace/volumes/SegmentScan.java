@@ -46,7 +46,7 @@ final class SegmentScan {
   private final List<Gap> gaps = new ArrayList<>();
   private long windowStart;
   private int windowBytes;
-  private int mayBeUnreadable;
+  private int unreadableAllowance;
   private long unreadableEnd;
 
   SegmentScan(Segment segment, long size) {
@@ -57,7 +57,7 @@ final class SegmentScan {
   /// Creates a scan that treats a few unreadable granules as gaps instead of failing.
   static SegmentScan tolerant(Segment segment, long size) {
     SegmentScan scan = new SegmentScan(segment, size);
-    scan.mayBeUnreadable = MAX_UNREADABLE;
+    scan.unreadableAllowance = MAX_UNREADABLE;
     return scan;
   }
 
@@ -84,7 +84,7 @@ final class SegmentScan {
       try {
         index = load(at);
       } catch (IOException e) {
-        if (mayBeUnreadable-- == 0) {
+        if (unreadableAllowance-- == 0) {
           throw e;
         }
         addGap(at, "unreadable: " + IoFailure.text(e));

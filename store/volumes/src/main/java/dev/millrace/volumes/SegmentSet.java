@@ -122,8 +122,8 @@ final class SegmentSet {
     }
   }
 
-  boolean sealed(Segment segment) {
-    return active != segment && segment.extentTracker.idle() && segment.arriving == 0;
+  boolean isSealedAndIdle(Segment segment) {
+    return active != segment && segment.extentTracker.idle() && segment.unpublishedChunks == 0;
   }
 
   /// Durably creates a segment file before any record is written to it. The file gets its final
@@ -137,19 +137,19 @@ final class SegmentSet {
     SegmentHeader header =
         new SegmentHeader(
             volume.id.value(), number, volume.context.ids().random64(), volume.context.disk());
-    Path unnamed = path.resolveSibling(path.getFileName() + Segment.NEW_SUFFIX);
+    Path temporaryPath = path.resolveSibling(path.getFileName() + Segment.NEW_SUFFIX);
     try {
       volume.statsCache.changeFiles(() -> {
         if (io.exists(path)) {
           throw io.markAbsent(path); // The store didn't create this file.
         }
-        writeHeader(unnamed, header);
-        io.move(unnamed, path);
+        writeHeader(temporaryPath, header);
+        io.move(temporaryPath, path);
         io.syncFolder(volume.folder);
       });
       return new Segment(volume, file, header.nonce());
     } catch (IOException e) {
-      if (IoFailure.isLasting(e)) {
+      if (IoFailure.isPermanent(e)) {
         volume.turnReadOnly("create " + path + ": " + IoFailure.text(e));
       }
       throw IoFailure.explain("create", path, e);

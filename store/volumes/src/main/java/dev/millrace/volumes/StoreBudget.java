@@ -19,14 +19,14 @@ final class StoreBudget {
   /// The estimated heap use of one segment file.
   static final int SEGMENT_HEAP_BYTES = 160;
 
-  private static final int CHANGES = 16_384;
-  private static final int HELD_CHANGES = 400_000;
-  private static final int DAMAGED_CHUNKS = 200_000;
+  private static final int DEFAULT_SAVE_THRESHOLD = 16_384;
+  private static final int MAX_HELD_CHANGES = 400_000;
+  private static final int MAX_DAMAGED_CHUNKS = 200_000;
 
   static final StoreBudget PROCESS = defaults();
 
   /// The number of unsaved changes, across all indexes, at which an index is saved.
-  final int changes;
+  final int saveThreshold;
 
   final OpenFiles files;
 
@@ -37,12 +37,12 @@ final class StoreBudget {
   final Gauge volumeHeapBytes;
 
   final Gauge damagedChunks =
-      new Gauge("damaged-chunks", DAMAGED_CHUNKS, "replace the disk that fails");
+      new Gauge("damaged-chunks", MAX_DAMAGED_CHUNKS, "replace the disk that fails");
 
   final AtomicInteger disks = new AtomicInteger();
 
-  StoreBudget(int changes, int heldChanges, int openFiles, long volumeHeapBytes) {
-    this.changes = changes;
+  StoreBudget(int saveThreshold, int heldChanges, int openFiles, long volumeHeapBytes) {
+    this.saveThreshold = saveThreshold;
     this.files = new OpenFiles(openFiles);
     this.heldChanges =
         new Gauge("unsaved-index-changes", heldChanges, "free space on the disks, or check them");
@@ -52,24 +52,27 @@ final class StoreBudget {
 
   static StoreBudget defaults() {
     return new StoreBudget(
-        CHANGES, HELD_CHANGES, OpenFiles.defaultLimit(), Runtime.getRuntime().maxMemory() / 2);
+        DEFAULT_SAVE_THRESHOLD,
+        MAX_HELD_CHANGES,
+        OpenFiles.defaultLimit(),
+        Runtime.getRuntime().maxMemory() / 2);
   }
 
   /// Returns one disk's share of `changes`. Each disk saves its own indexes, so that a hung disk
   /// doesn't block the others.
-  int changesOfADisk() {
-    return Math.max(1, changes / Math.max(1, disks.get()));
+  int saveThresholdPerDisk() {
+    return Math.max(1, saveThreshold / Math.max(1, disks.get()));
   }
 
   /// The maximum number of entries that are sorted in memory at once.
   int sortedEntries() {
-    return 2 * changes;
+    return 2 * saveThreshold;
   }
 
   /// The volume size from which an index is synced when it is saved. A smaller volume can be
   /// rescanned quickly.
   long syncedVolumeBytes() {
-    return 2 * ByteUnits.KIB * changes;
+    return 2 * ByteUnits.KIB * saveThreshold;
   }
 
   /// Checks that the heap budget allows another volume.

@@ -20,7 +20,7 @@ record TombstoneTarget(long local, long upToSequence, long segment, long offset)
   }
 
   /// Whether this tombstone deletes the record at `at`.
-  boolean kills(Location at) {
+  boolean deletes(Location at) {
     return offset == 0
         ? at.sequence() <= upToSequence
         : at.segment() == segment && at.offset() == offset && at.sequence() == upToSequence;

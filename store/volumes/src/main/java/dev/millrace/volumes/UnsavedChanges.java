@@ -21,13 +21,13 @@ import java.util.concurrent.locks.ReentrantLock;
 final class UnsavedChanges {
   /// A record's weight is its size divided by this, rounded up. Large records weigh more because a
   /// scan needs a separate read for each.
-  private static final long BYTES_OF_A_WEIGHT = 64 * ByteUnits.KIB;
+  private static final long BYTES_PER_WEIGHT_UNIT = 64 * ByteUnits.KIB;
 
   private final StoreBudget budget;
   private final Path disk;
-  private final ReentrantLock saving = new ReentrantLock();
-  private final AtomicLong total = new AtomicLong();
-  private final AtomicLong held = new AtomicLong();
+  private final ReentrantLock saveLock = new ReentrantLock();
+  private final AtomicLong totalWeight = new AtomicLong();
+  private final AtomicLong heldEntries = new AtomicLong();
 
   @GuardedBy("this")
   private final Map<DiskVolume, Long> weights = new LinkedHashMap<>();
@@ -40,15 +40,15 @@ final class UnsavedChanges {
   /// Records a change to a volume. `extentBytes` is the size of the record written, or 0 if there
   /// was none.
   synchronized void add(DiskVolume volume, int extentBytes) {
-    long weight = Math.ceilDiv(extentBytes, BYTES_OF_A_WEIGHT);
+    long weight = Math.ceilDiv(extentBytes, BYTES_PER_WEIGHT_UNIT);
     weights.merge(volume, weight, Long::sum);
-    total.addAndGet(weight);
+    totalWeight.addAndGet(weight);
   }
 
   /// Forgets the changes of a volume.
   synchronized void remove(DiskVolume volume) {
     Long weight = weights.remove(volume);
-    total.addAndGet(weight == null ? 0 : -weight);
+    totalWeight.addAndGet(weight == null ? 0 : -weight);
   }
 
   synchronized boolean contains(DiskVolume volume) {
@@ -57,7 +57,7 @@ final class UnsavedChanges {
 
   /// Adjusts the count of index entries held in memory by `entries`, which may be negative.
   void held(int entries) {
-    held.addAndGet(entries);
+    heldEntries.addAndGet(entries);
     budget.heldChanges.add(entries);
   }
 
@@ -66,22 +66,22 @@ final class UnsavedChanges {
   ///
   /// @throws MillraceException DISK_FULL if saving has failed and no more changes fit in memory
   void makeRoom() {
-    long share = budget.changesOfADisk();
-    if (total.get() >= 2 * share) {
-      saving.lock();
+    long share = budget.saveThresholdPerDisk();
+    if (totalWeight.get() >= 2 * share) {
+      saveLock.lock();
       try {
         saveHeaviest(share);
       } finally {
-        saving.unlock();
+        saveLock.unlock();
       }
-    } else if (total.get() >= share && saving.tryLock()) {
+    } else if (totalWeight.get() >= share && saveLock.tryLock()) {
       try {
         saveHeaviest(share);
       } finally {
-        saving.unlock();
+        saveLock.unlock();
       }
     }
-    if (budget.heldChanges.isFull() && held.get() > share) {
+    if (budget.heldChanges.isFull() && heldEntries.get() > share) {
       throw refusal();
     }
   }
@@ -94,7 +94,7 @@ final class UnsavedChanges {
   }
 
   private void saveHeaviest(long share) {
-    if (total.get() >= share) {
+    if (totalWeight.get() >= share) {
       heaviest().ifPresent(volume -> new Checkpoint(volume).save());
     }
   }

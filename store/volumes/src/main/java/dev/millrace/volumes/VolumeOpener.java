@@ -48,7 +48,7 @@ final class VolumeOpener {
     } finally {
       volume.lock.unlock();
     }
-    volume.opened();
+    volume.markOpened();
     if (save) {
       new Checkpoint(volume).save();
     }
@@ -82,15 +82,15 @@ final class VolumeOpener {
         IndexManifest.SegmentState state = known.segments().get(segment.number());
         recover(segment, state == null ? 0 : state.lengthBytes(), replay);
       }
-      boolean much = replay.finish();
+      boolean replayedMany = replay.finish();
       volume.segments.resume();
-      return much || known.converted() || !withIndex;
+      return replayedMany || known.converted() || !withIndex;
     }
   }
 
   /// Whether the saved index listed all segments, which implies that their directory entries are
   /// durable.
-  boolean clean() {
+  boolean indexListedAllSegments() {
     return clean;
   }
 
@@ -152,11 +152,11 @@ final class VolumeOpener {
 
   @GuardedBy("volume.lock")
   private void add(Path path, CachedFile file, SegmentHeader header) throws IOException {
-    boolean own =
+    boolean belongsHere =
         header.volumeNumber() == volume.id.value()
             && header.disk().equals(volume.context.disk())
             && header.segmentNumber() == file.number();
-    if (!own) {
+    if (!belongsHere) {
       damage.add(
           new Damage(
               null,

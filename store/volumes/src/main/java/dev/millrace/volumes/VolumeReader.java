@@ -22,7 +22,7 @@ final class VolumeReader {
   }
 
   int read(ChunkId chunk, int firstFrame, int frameCount, byte[] target) {
-    return reading(
+    return readRecord(
         chunk,
         find(chunk),
         (segment, at) -> {
@@ -46,21 +46,21 @@ final class VolumeReader {
   }
 
   /// Reads all frames of a chunk, and returns whether they are intact. Damage is not recorded.
-  boolean isWhole(ChunkId chunk) {
+  boolean readsIntact(ChunkId chunk) {
     Location tried = null;
     for (Location at = volume.locate(chunk);
         at != null && !at.equals(tried);
         at = volume.locate(chunk)) {
       tried = at; // Retry if the chunk moves in the meantime.
       Segment segment = volume.segmentOf(at);
-      if (segment != null && isWhole(chunk, segment, at)) {
+      if (segment != null && readsIntact(chunk, segment, at)) {
         return true;
       }
     }
     return false;
   }
 
-  private boolean isWhole(ChunkId chunk, Segment segment, Location at) {
+  private boolean readsIntact(ChunkId chunk, Segment segment, Location at) {
     byte[] frame =
         new byte[Math.min(at.layout().encryptedBytes(), EncryptedChunk.ENCRYPTED_FRAME_BYTES)];
     try {
@@ -80,7 +80,7 @@ final class VolumeReader {
       return Optional.empty();
     }
     return Optional.of(
-        reading(
+        readRecord(
             chunk,
             found,
             (segment, at) ->
@@ -125,7 +125,7 @@ final class VolumeReader {
 
   /// Reads a chunk's record. If the read fails because the chunk was moved or deleted concurrently,
   /// it is looked up again instead of being reported as damaged.
-  private <T> T reading(ChunkId chunk, Location first, Reading<T> reading) {
+  private <T> T readRecord(ChunkId chunk, Location first, Reading<T> reading) {
     for (Location at = first; ; at = find(chunk)) {
       Segment segment = volume.segmentOf(at);
       if (segment == null) {

@@ -87,7 +87,8 @@ final class VolumeSet {
     DiskVolume volume = new DiskVolume(id, folder.volumePath(id), context);
     try {
       VolumeOpener volumeOpener = new VolumeOpener(volume);
-      return new Opened(volume, volumeOpener.open(withIndex), volumeOpener.clean());
+      return new Opened(
+          volume, volumeOpener.open(withIndex), volumeOpener.indexListedAllSegments());
     } catch (RuntimeException e) {
       volume.discard();
       if (withIndex && volume.needsRebuild()) {
@@ -224,7 +225,7 @@ final class VolumeSet {
       LOG.warn("event=volume-files-vanished volume={} folder={}", id, volume.folder);
       volume.discard();
       if (!context.io().isAbsent() && context.io().exists(volume.folder)) {
-        openRest(volume);
+        reopenFromRemainingFiles(volume);
       } else {
         remove(volume);
       }
@@ -236,7 +237,7 @@ final class VolumeSet {
 
   /// Reopens a volume from its remaining files. If that fails, the old volume is kept as after a
   /// failed [#rebuild], and maintenance retries later.
-  private void openRest(DiskVolume old) {
+  private void reopenFromRemainingFiles(DiskVolume old) {
     try {
       put(open(old.id, true).volume());
     } catch (MillraceException e) {
@@ -307,7 +308,7 @@ final class VolumeSet {
       context.budget().checkRoomForVolume(folder.path());
       folder.createVolume(id);
       DiskVolume volume = new DiskVolume(id, folder.volumePath(id), context);
-      volume.opened();
+      volume.markOpened();
       put(volume);
     } finally {
       lock.unlock();
@@ -319,7 +320,7 @@ final class VolumeSet {
     lock.lock();
     try {
       DiskVolume volume = volumes.get(id);
-      if (volume != null && !volume.isUnreadable() && volume.abandon()) {
+      if (volume != null && !volume.isUnreadable() && volume.closeIfEmpty()) {
         remove(volume);
       }
       return !volumes.containsKey(id);

@@ -9,12 +9,12 @@ import org.jspecify.annotations.Nullable;
 /// Provides a volume's statistics without waiting for a hung disk, which would hold up the node's
 /// report on all its disks. Thread-safe.
 final class VolumeStatsCache {
-  private static final long LOOK_AGAIN_MILLIS = 50;
+  private static final long LOCK_POLL_MILLIS = 50;
 
   record Figures(VolumeUsage usage, List<Segment> segments) {}
 
   private final DiskVolume volume;
-  private volatile @Nullable Figures beforeFileChange;
+  private volatile @Nullable Figures snapshotDuringFileChange;
 
   VolumeStatsCache(DiskVolume volume) {
     this.volume = volume;
@@ -27,13 +27,13 @@ final class VolumeStatsCache {
 
   Figures read() {
     while (true) {
-      Figures known = beforeFileChange;
+      Figures known = snapshotDuringFileChange;
       if (known != null) {
         return known;
       }
       boolean[] locked = {false};
       Waits.uninterrupted(
-          () -> locked[0] = volume.lock.tryLock(LOOK_AGAIN_MILLIS, TimeUnit.MILLISECONDS));
+          () -> locked[0] = volume.lock.tryLock(LOCK_POLL_MILLIS, TimeUnit.MILLISECONDS));
       if (locked[0]) {
         try {
           return current();
@@ -46,7 +46,7 @@ final class VolumeStatsCache {
 
   @SuppressWarnings("GuardedBy") // Error Prone does not see a tryLock in a lambda.
   private Figures current() {
-    volume.context.totals().surveys.increment();
+    volume.context.totals().statisticsComputations.increment();
     return new Figures(
         new VolumeUsage(
             volume.id,
@@ -64,11 +64,11 @@ final class VolumeStatsCache {
   /// Runs a file operation while the caller holds the volume's lock. Until it finishes, [#read]
   /// returns a snapshot taken beforehand instead of waiting for the lock.
   void changeFiles(DiskVolume.Write change) throws IOException {
-    beforeFileChange = current();
+    snapshotDuringFileChange = current();
     try {
       change.run();
     } finally {
-      beforeFileChange = null;
+      snapshotDuringFileChange = null;
       changed();
     }
   }

@@ -20,11 +20,11 @@ final class WriteAdmission {
   private final Path file;
 
   @GuardedBy("volume.lock")
-  private VolumeEpoch epoch = VolumeEpoch.UNCOUNTED;
+  private VolumeEpoch epoch = VolumeEpoch.BEFORE_EPOCHS;
 
   /// The number of epoch changes in progress. No write is admitted while there are any.
   @GuardedBy("volume.lock")
-  private int changes;
+  private int epochChangesInProgress;
 
   WriteAdmission(DiskVolume volume) {
     this.volume = volume;
@@ -67,7 +67,7 @@ final class WriteAdmission {
   void check(long number) {
     volume.lock.lock();
     try {
-      if (changes > 0 || !epoch.open() || epoch.number() != number) {
+      if (epochChangesInProgress > 0 || !epoch.open() || epoch.number() != number) {
         throw stale(volume.id, "is " + epoch + ", the write names epoch " + number);
       }
     } finally {
@@ -86,7 +86,7 @@ final class WriteAdmission {
       if (next.equals(epoch)) {
         return;
       }
-      changes++;
+      epochChangesInProgress++;
       try {
         volume.awaitArrivals();
         if (next.number() < epoch.number()) {
@@ -96,12 +96,12 @@ final class WriteAdmission {
             () -> DiskFolder.replace(volume.context.io(), volume.folder, NAME, next.encode()));
         epoch = next;
       } catch (IOException e) {
-        if (IoFailure.isLasting(e)) {
+        if (IoFailure.isPermanent(e)) {
           volume.turnReadOnly("write " + file + ": " + IoFailure.text(e));
         }
         throw IoFailure.explain("write", file, e);
       } finally {
-        changes--;
+        epochChangesInProgress--;
       }
     } finally {
       volume.lock.unlock();

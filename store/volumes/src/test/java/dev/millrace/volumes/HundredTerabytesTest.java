@@ -81,7 +81,7 @@ final class HundredTerabytesTest {
   }
 
   private static long surveys(Disks disks) {
-    return disks.disks().stream().mapToLong(DiskStore::surveys).sum();
+    return disks.disks().stream().mapToLong(DiskStore::statisticsComputations).sum();
   }
 
   @Test

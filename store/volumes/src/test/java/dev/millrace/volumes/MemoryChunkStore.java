@@ -102,7 +102,7 @@ final class MemoryChunkStore implements ChunkStore {
                 0,
                 0,
                 true,
-                epochs.getOrDefault(id, VolumeEpoch.UNCOUNTED)))
+                epochs.getOrDefault(id, VolumeEpoch.BEFORE_EPOCHS)))
         .toList();
   }
 

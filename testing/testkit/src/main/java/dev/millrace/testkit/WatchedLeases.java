@@ -58,7 +58,7 @@ public final class WatchedLeases implements VolumeLeases {
   }
 
   @Override
-  public void admit(StoragePolicy policy) {
-    real.admit(policy);
+  public void requireSupported(StoragePolicy policy) {
+    real.requireSupported(policy);
   }
 }

@@ -35,7 +35,7 @@ import java.util.Set;
 public final class JobJson {
   /// Marks a request whose program uses features that release 0.1 lacks. That release would ignore
   /// unknown fields inside the program, but it rejects this top-level field and prints its name.
-  private static final String NEWER = "needsRelease0.2";
+  private static final String NEEDS_02 = "needsRelease0.2";
 
   /// Marks a request whose program release 0.2 would misread, so that it refuses the request.
   private static final String NEEDS_03 = "needsRelease0.3";
@@ -57,7 +57,7 @@ public final class JobJson {
           "prefixes",
           "prune",
           "owner",
-          NEWER,
+          NEEDS_02,
           "rows",
           NEEDS_03,
           NEEDS_04,
@@ -65,16 +65,17 @@ public final class JobJson {
           NEEDS_06,
           NEEDS_07);
 
-  private static final Set<String> ONLY_FIELDS = Set.of("name", "wildcards", "include", "exclude");
+  private static final Set<String> SELECTION_FIELDS =
+      Set.of("name", "wildcards", "include", "exclude");
 
   private JobJson() {}
 
   public static JsonObject of(JobRequest request) {
-    JsonObject json = owned(request.owner());
+    JsonObject json = withOwner(request.owner());
     // Automatic splitting alone doesn't need a newer release. A command without --split must still
     // run on release 0.1, which splits its input by lines and shows that in the job's progress.
     if (request.program().withoutAutoCut().extended()) {
-      json.with(NEWER, true);
+      json.with(NEEDS_02, true);
     }
     if (request.program().settings().needsRelease03()) {
       json.with(NEEDS_03, true);
@@ -160,11 +161,13 @@ public final class JobJson {
     boolean local = request.has("options") && request.object("options").has("localFolders");
     return new Orphans(
         request.has("prune") && request.flag("prune"),
-        local ? request.object("options").objects("localFolders", JobJson::only) : List.of());
+        local
+            ? request.object("options").objects("localFolders", JobJson::keySelection)
+            : List.of());
   }
 
   /// Returns a new object that contains the owner, if there is one. Older nodes reject the field.
-  private static JsonObject owned(Optional<JobOwner> owner) {
+  private static JsonObject withOwner(Optional<JobOwner> owner) {
     JsonObject json = new JsonObject();
     owner.ifPresent(known ->
         json.with("owner", new JsonObject().with("id", known.id()).with("name", known.name())));
@@ -204,11 +207,11 @@ public final class JobJson {
         new BucketName(json.text("bucket")),
         json.text("prefix"),
         json.text("labelHead"),
-        json.has("only") ? Optional.of(only(json.object("only"))) : Optional.empty());
+        json.has("only") ? Optional.of(keySelection(json.object("only"))) : Optional.empty());
   }
 
-  private static KeySelection only(JsonObject json) {
-    json.allow(ONLY_FIELDS);
+  private static KeySelection keySelection(JsonObject json) {
+    json.allow(SELECTION_FIELDS);
     KeyFilter filter = KeyFilter.of(json.texts("include"), json.texts("exclude"));
     String name = json.text("name");
     return json.flag("wildcards")
@@ -318,7 +321,7 @@ public final class JobJson {
   static JsonObject of(JobInfo job) {
     JobSpec spec = job.spec();
     JsonObject json =
-        owned(spec.owner())
+        withOwner(spec.owner())
             .with("id", job.id().toString())
             .with("state", job.state().name())
             .with("program", ProgramJson.of(spec.program()))
@@ -330,7 +333,7 @@ public final class JobJson {
             .withOptional("output", job.output())
             .withOptional("failure", job.failure())
             .withObjects("failures", job.failures(), ProgramJson::of);
-    ProgramJson.with(json, job.errorInfo());
+    ProgramJson.withErrorInfo(json, job.errorInfo());
     job.provenance().ifPresent(from -> json.with("provenance", ProvenanceJson.of(from)));
     job.files()
         .ifPresent(files ->

@@ -29,10 +29,11 @@ import org.jspecify.annotations.Nullable;
 /// This class uses only Jackson's streaming parser and generator. Data binding would use reflection
 /// and load hundreds of classes, which is too slow for command-line startup.
 public final class JsonObject {
-  private static final int DEPTH = 32;
+  private static final int MAX_NESTING_DEPTH = 32;
   private static final JsonFactory FACTORY =
       JsonFactory.builder()
-          .streamReadConstraints(StreamReadConstraints.builder().maxNestingDepth(DEPTH).build())
+          .streamReadConstraints(
+              StreamReadConstraints.builder().maxNestingDepth(MAX_NESTING_DEPTH).build())
           .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
           .build();
 
@@ -79,46 +80,46 @@ public final class JsonObject {
     private static final int OBJECT_BYTES = 160;
     private static final int NAME_BYTES = 32;
 
-    private final long most;
-    private long left;
+    private final long maxBytes;
+    private long remainingBytes;
 
-    Room(long most) {
-      this.most = most;
-      this.left = most;
+    Room(long maxBytes) {
+      this.maxBytes = maxBytes;
+      this.remainingBytes = maxBytes;
     }
 
-    void take(JsonToken token, JsonParser parser) throws IOException {
-      left -=
+    void chargeValue(JsonToken token, JsonParser parser) throws IOException {
+      remainingBytes -=
           switch (token) {
             case START_OBJECT -> OBJECT_BYTES;
             case VALUE_STRING -> VALUE_BYTES + 2L * parser.getTextLength();
             default -> VALUE_BYTES;
           };
-      check();
+      requireWithinBudget();
     }
 
-    void takeName(String name) {
-      left -= NAME_BYTES + name.length(); // objects share one string per name
-      check();
+    void chargeName(String name) {
+      remainingBytes -= NAME_BYTES + name.length(); // objects share one string per name
+      requireWithinBudget();
     }
 
-    private void check() {
-      if (left < 0) {
+    private void requireWithinBudget() {
+      if (remainingBytes < 0) {
         throw new MillraceException(
             ErrorCode.TOO_LARGE,
             "JSON: it has too many values: as it is read they take more than %s of memory: send fewer"
-                .formatted(ByteUnits.format(most)));
+                .formatted(ByteUnits.format(maxBytes)));
       }
     }
   }
 
-  private static JsonObject readObject(JsonParser parser, Room room) throws IOException {
+  private static JsonObject readObject(JsonParser parser, Room heapBudget) throws IOException {
     Map<String, Object> fields = new LinkedHashMap<>();
     while (parser.nextToken() != JsonToken.END_OBJECT) {
       String name = parser.currentName();
-      room.takeName(name);
+      heapBudget.chargeName(name);
       parser.nextToken();
-      Object value = readValue(parser, room);
+      Object value = readValue(parser, heapBudget);
       if (value != null) {
         fields.put(name, value);
       }
@@ -126,14 +127,14 @@ public final class JsonObject {
     return new JsonObject(fields);
   }
 
-  private static @Nullable Object readValue(JsonParser parser, Room room) throws IOException {
-    room.take(parser.currentToken(), parser);
+  private static @Nullable Object readValue(JsonParser parser, Room heapBudget) throws IOException {
+    heapBudget.chargeValue(parser.currentToken(), parser);
     return switch (parser.currentToken()) {
-      case START_OBJECT -> readObject(parser, room);
+      case START_OBJECT -> readObject(parser, heapBudget);
       case START_ARRAY -> {
         List<Object> values = new ArrayList<>();
         while (parser.nextToken() != JsonToken.END_ARRAY) {
-          Object value = readValue(parser, room);
+          Object value = readValue(parser, heapBudget);
           if (value == null) {
             throw malformed("null in a list", null);
           }
@@ -238,12 +239,12 @@ public final class JsonObject {
 
   /// Reads a number that fits an `int`.
   public int integer(String name) {
-    return fitting(name, number(name));
+    return toIntExact(name, number(name));
   }
 
-  private static int fitting(String name, long value) {
+  private static int toIntExact(String name, long value) {
     if (value != (int) value) {
-      throw wrong(name, "out of range");
+      throw invalidField(name, "out of range");
     }
     return (int) value;
   }
@@ -288,7 +289,7 @@ public final class JsonObject {
 
   /// Reads numbers that fit an `int`.
   public List<Integer> integers(String name) {
-    return list(name, Long.class, "a list of whole numbers", value -> fitting(name, value));
+    return list(name, Long.class, "a list of whole numbers", value -> toIntExact(name, value));
   }
 
   public <T> List<T> objects(String name, Function<JsonObject, T> read) {
@@ -313,7 +314,7 @@ public final class JsonObject {
   public JsonObject allow(Set<String> names) {
     for (String name : fields.keySet()) {
       if (!names.contains(name)) {
-        throw wrong(
+        throw invalidField(
             name, "unknown: use one of " + String.join(", ", names.stream().sorted().toList()));
       }
     }
@@ -323,7 +324,7 @@ public final class JsonObject {
   private <T> T required(String name, Class<T> type, String what) {
     Object value = fields.get(name);
     if (!type.isInstance(value)) {
-      throw wrong(name, value == null ? "missing" : "not " + what);
+      throw invalidField(name, value == null ? "missing" : "not " + what);
     }
     return type.cast(value);
   }
@@ -331,19 +332,19 @@ public final class JsonObject {
   private <V, T> List<T> list(
       String name, Class<V> type, String what, Function<? super V, ? extends T> read) {
     if (!(fields.get(name) instanceof List<?> values)) {
-      throw wrong(name, has(name) ? "not " + what : "missing");
+      throw invalidField(name, has(name) ? "not " + what : "missing");
     }
     List<T> result = new ArrayList<>(values.size());
     for (Object value : values) {
       if (!type.isInstance(value)) {
-        throw wrong(name, "not " + what);
+        throw invalidField(name, "not " + what);
       }
       result.add(read.apply(type.cast(value)));
     }
     return result;
   }
 
-  private static MillraceException wrong(String name, String why) {
+  private static MillraceException invalidField(String name, String why) {
     return MillraceException.invalid(
         "field '" + Text.printable(name) + "': " + why + ": see docs/api.md");
   }

@@ -29,7 +29,7 @@ public final class PlanJson {
   public static JsonObject of(Plans.ReadPlan plan) {
     return new JsonObject()
         .with("version", VersionJson.of(plan.version()))
-        .with("dataKey", text(plan.dataKey()))
+        .with("dataKey", toBase64(plan.dataKey()))
         .withObjects(
             "extents",
             plan.extents(),
@@ -43,7 +43,7 @@ public final class PlanJson {
   public static JsonObject of(Plans.WritePlan plan) {
     return new JsonObject()
         .with("plan", plan.id().toString())
-        .with("dataKey", text(plan.dataKey()))
+        .with("dataKey", toBase64(plan.dataKey()))
         .withTexts("nodes", plan.nodes().stream().map(Endpoint::toString).toList());
   }
 
@@ -59,7 +59,7 @@ public final class PlanJson {
   public static JsonObject of(Plans.Placed placed) {
     return of(placed.holders())
         .with("chunk", placed.chunk().toString())
-        .with("recovery", text(placed.recovery()));
+        .with("recovery", toBase64(placed.recovery()));
   }
 
   public static JsonObject of(ChunkId chunk, Map<NodeId, ErrorCode> reasons) {
@@ -86,14 +86,14 @@ public final class PlanJson {
         .with("node", pass.node().toString())
         .with("address", pass.address().toString())
         .with("silent", pass.silent())
-        .with("token", text(pass.token()))
-        .with("proof", text(pass.proof()));
+        .with("token", toBase64(pass.token()))
+        .with("proof", toBase64(pass.proof()));
   }
 
   public static Plans.ReadPlan readPlan(JsonObject json) {
     return new Plans.ReadPlan(
         VersionJson.object(json.object("version")),
-        json.parsed("dataKey", PlanJson::bytes),
+        json.parsed("dataKey", PlanJson::fromBase64),
         json.objects("extents", extent -> new Extent(chunk(extent), extent.integer("bytes"))),
         json.objects("volumes", PlanJson::holders));
   }
@@ -101,7 +101,7 @@ public final class PlanJson {
   public static Plans.WritePlan writePlan(JsonObject json) {
     return new Plans.WritePlan(
         json.parsed("plan", Id128::parse),
-        json.parsed("dataKey", PlanJson::bytes),
+        json.parsed("dataKey", PlanJson::fromBase64),
         json.texts("nodes").stream().map(Endpoint::parse).toList());
   }
 
@@ -116,7 +116,8 @@ public final class PlanJson {
   }
 
   public static Plans.Placed placed(JsonObject json) {
-    return new Plans.Placed(chunk(json), json.parsed("recovery", PlanJson::bytes), holders(json));
+    return new Plans.Placed(
+        chunk(json), json.parsed("recovery", PlanJson::fromBase64), holders(json));
   }
 
   public static ChunkId chunk(JsonObject json) {
@@ -153,7 +154,7 @@ public final class PlanJson {
     return new JsonObject()
         .with("chunk", chunk.extent().chunk().toString())
         .with("bytes", chunk.extent().lengthBytes())
-        .with("key", text(chunk.key()))
+        .with("key", toBase64(chunk.key()))
         .withObjects("members", chunk.members(), PlanJson::of)
         .withObjects(
             "caches",
@@ -178,7 +179,7 @@ public final class PlanJson {
   private static LinkPlan.Chunk linkChunk(JsonObject json) {
     return new LinkPlan.Chunk(
         new Extent(chunk(json), json.integer("bytes")),
-        json.parsed("key", PlanJson::bytes),
+        json.parsed("key", PlanJson::fromBase64),
         json.objects("members", PlanJson::pass),
         json.objects(
             "caches", cache -> new LinkPlan.Cache(pass(cache), cache.integers("firstFrames"))));
@@ -196,19 +197,19 @@ public final class PlanJson {
         json.parsed("node", PlanJson::node),
         json.parsed("address", Endpoint::parse),
         json.flag("silent"),
-        json.parsed("token", PlanJson::bytes),
-        json.parsed("proof", PlanJson::bytes));
+        json.parsed("token", PlanJson::fromBase64),
+        json.parsed("proof", PlanJson::fromBase64));
   }
 
   private static NodeId node(String text) {
     return new NodeId(Id128.parse(text));
   }
 
-  private static String text(Bytes bytes) {
+  private static String toBase64(Bytes bytes) {
     return Base64.getUrlEncoder().withoutPadding().encodeToString(bytes.toArray());
   }
 
-  private static Bytes bytes(String text) {
+  private static Bytes fromBase64(String text) {
     return Bytes.copyOf(Base64.getUrlDecoder().decode(text));
   }
 }

@@ -34,7 +34,7 @@ final class ProgramJson {
   private ProgramJson() {}
 
   static JsonObject of(Program program) {
-    JsonObject json = plain(program);
+    JsonObject json = withoutSettings(program);
     ProgramSettings settings = program.settings();
     if (settings.each()) {
       json.with("each", true);
@@ -128,7 +128,7 @@ final class ProgramJson {
         json.has("versions") ? json.objects("versions", VersionJson::ref) : List.of());
   }
 
-  private static JsonObject plain(Program program) {
+  private static JsonObject withoutSettings(Program program) {
     return switch (program) {
       case Program.Instruction instruction ->
           new JsonObject()
@@ -145,10 +145,10 @@ final class ProgramJson {
   }
 
   static Program program(JsonObject json) {
-    return plain(json).with(settings(json));
+    return withoutSettings(json).with(settings(json));
   }
 
-  private static Program plain(JsonObject json) {
+  private static Program withoutSettings(JsonObject json) {
     if (json.has("command")) {
       return new Program.Executable(
           json.text("command"),
@@ -235,9 +235,9 @@ final class ProgramJson {
     return options(json, TaskLimits.USUAL);
   }
 
-  static JobOptions options(JsonObject json, TaskLimits usual) {
+  static JobOptions options(JsonObject json, TaskLimits defaultLimits) {
     return new JobOptions(
-        json.has("limits") ? limits(json.object("limits"), usual) : usual,
+        json.has("limits") ? limits(json.object("limits"), defaultLimits) : defaultLimits,
         json.has("unsandboxed") && json.flag("unsandboxed"),
         json.has("priority") ? json.parsed("priority", Priority::parse) : Priority.NORMAL,
         json.optionalText("volunteers")
@@ -266,18 +266,18 @@ final class ProgramJson {
         .with("timeMillis", limits.timeMillis());
   }
 
-  private static TaskLimits limits(JsonObject json, TaskLimits usual) {
+  private static TaskLimits limits(JsonObject json, TaskLimits defaultLimits) {
     return new TaskLimits(
-        json.optionalNumber("memoryBytes").orElse(usual.memoryBytes()),
-        json.has("processes") ? json.integer("processes") : usual.processes(),
-        json.has("milliCores") ? json.integer("milliCores") : usual.milliCores(),
-        json.optionalNumber("scratchBytes").orElse(usual.scratchBytes()),
-        json.optionalNumber("outputBytes").orElse(usual.outputBytes()),
-        json.optionalNumber("timeMillis").orElse(usual.timeMillis()));
+        json.optionalNumber("memoryBytes").orElse(defaultLimits.memoryBytes()),
+        json.has("processes") ? json.integer("processes") : defaultLimits.processes(),
+        json.has("milliCores") ? json.integer("milliCores") : defaultLimits.milliCores(),
+        json.optionalNumber("scratchBytes").orElse(defaultLimits.scratchBytes()),
+        json.optionalNumber("outputBytes").orElse(defaultLimits.outputBytes()),
+        json.optionalNumber("timeMillis").orElse(defaultLimits.timeMillis()));
   }
 
   static JsonObject of(TaskFailure failure) {
-    return with(
+    return withErrorInfo(
         new JsonObject()
             .with("stage", failure.task().stage())
             .with("task", failure.task().task())
@@ -292,7 +292,7 @@ final class ProgramJson {
   }
 
   /// Adds the field `errorInfo` to an object, and returns that object.
-  static JsonObject with(JsonObject json, Optional<ErrorInfo> info) {
+  static JsonObject withErrorInfo(JsonObject json, Optional<ErrorInfo> info) {
     info.ifPresent(it ->
         json.with(
             "errorInfo",

@@ -78,10 +78,10 @@ public record SharedFile(Path path, long device, long inode) {
   /// connection. The call can block forever if a pipe or device replaces the file after the check,
   /// so don't call it on a thread that others wait for.
   public FileChannel open(OpenOption option) {
-    requireThere();
-    Optional<DataFolders.Found> around = new DataFolders().findEnclosing(path);
-    if (around.isPresent()) {
-      throw notOpened("it belongs to " + around.get());
+    requireSameRegularFile();
+    Optional<DataFolders.Found> enclosingDataFolder = new DataFolders().findEnclosing(path);
+    if (enclosingDataFolder.isPresent()) {
+      throw notOpened("it belongs to " + enclosingDataFolder.get());
     }
     FileChannel channel;
     try {
@@ -92,7 +92,7 @@ public record SharedFile(Path path, long device, long inode) {
       throw invalid(path.toString(), "the node cannot open it: " + why + ": send bytes", e);
     }
     try {
-      requireThere(); // the file may have been replaced since the first check
+      requireSameRegularFile(); // the file may have been replaced since the first check
       return channel;
     } catch (MillraceException e) {
       try (channel) {
@@ -104,7 +104,7 @@ public record SharedFile(Path path, long device, long inode) {
     }
   }
 
-  private void requireThere() {
+  private void requireSameRegularFile() {
     if (!at(path).equals(Optional.of(this))) {
       throw invalid(
           path.toString(), "the node finds another file there, or none: send bytes", null);

@@ -85,7 +85,7 @@ public final class FolderZip implements AutoCloseable {
       Files files, BucketName bucket, String prefix, List<ObjectKey> keys, List<String> folders) {
     UnaryOperator<String> naming =
         key -> key.startsWith(prefix) ? key.substring(prefix.length()) : key;
-    return filled(
+    return create(
         files,
         zip -> {
           keys.forEach(key -> zip.addFile(bucket, key, naming));
@@ -95,13 +95,13 @@ public final class FolderZip implements AutoCloseable {
 
   /// Lists files and folders of any buckets. It fails when one of them is missing.
   public static FolderZip of(Files files, List<Part> parts) {
-    return filled(files, zip -> parts.forEach(zip::addPart));
+    return create(files, zip -> parts.forEach(zip::addPart));
   }
 
-  private static FolderZip filled(Files files, Consumer<FolderZip> filling) {
+  private static FolderZip create(Files files, Consumer<FolderZip> addMembers) {
     FolderZip zip = new FolderZip(files);
     try {
-      filling.accept(zip);
+      addMembers.accept(zip);
       return zip;
     } catch (RuntimeException e) {
       zip.close();
@@ -183,12 +183,12 @@ public final class FolderZip implements AutoCloseable {
   }
 
   /// Writes the archive as [#writeTo(OutputStream)] does, and reports each file before it is read.
-  public void writeTo(OutputStream sink, Consumer<ObjectKey> next) {
-    writeVersionsTo(sink, version -> next.accept(version.key()));
+  public void writeTo(OutputStream sink, Consumer<ObjectKey> beforeEachFile) {
+    writeVersionsTo(sink, version -> beforeEachFile.accept(version.key()));
   }
 
   /// Writes the archive, and reports each version with its bucket before it is read.
-  public void writeVersionsTo(OutputStream sink, Consumer<ObjectRef> next) {
+  public void writeVersionsTo(OutputStream sink, Consumer<ObjectRef> beforeEachFile) {
 
     List<String> names = EntryNames.PORTABLE.of(members.stream().map(Member::path).toList());
     Archive zip = new Archive(new BufferedOutputStream(sink, BUFFER_BYTES));
@@ -202,7 +202,7 @@ public final class FolderZip implements AutoCloseable {
         ZipEntry entry = new ZipEntry(names.get(i));
         entry.setTime(member.modifiedMillis());
         zip.putNextEntry(entry);
-        next.accept(member.version());
+        beforeEachFile.accept(member.version());
         files.get(member.version(), ByteRange.whole(), zip);
         zip.closeEntry();
       }

@@ -48,7 +48,7 @@ final class LoginGateways implements GatewaySource {
 
   private final Login login;
   private final Path home;
-  private final KnownServers known;
+  private final KnownServers knownServers;
   private final Clock clock;
   private final String tokenHash;
 
@@ -58,7 +58,7 @@ final class LoginGateways implements GatewaySource {
   LoginGateways(Login login, Path home, Clock clock) {
     this.login = login;
     this.home = home;
-    this.known = new KnownServers(home);
+    this.knownServers = new KnownServers(home);
     this.clock = clock;
     this.tokenHash = Text.hex(Digests.sha256().digest(login.token().reveal().getBytes(US_ASCII)));
     // The list is only a cache, and a command under sudo may have left it unreadable.
@@ -102,31 +102,32 @@ final class LoginGateways implements GatewaySource {
   private TlsChoice tls(URI address) {
     return address.getScheme().equals("http")
         ? TlsChoice.PLAIN
-        : TlsChoice.of(ServerTrust.context(shown -> verify(address, shown)), Optional.empty());
+        : TlsChoice.of(
+            ServerTrust.context(presented -> verify(address, presented)), Optional.empty());
   }
 
   /// Accepts any certificate in the gateway list. The named server may also present the certificate
   /// that the user accepted or, if there is none, a publicly trusted one, unless that certificate
   /// has left the cluster.
-  private synchronized void verify(URI address, ServerTrust.PresentedChain shown) {
-    Fingerprint fingerprint = shown.fingerprint();
+  private synchronized void verify(URI address, ServerTrust.PresentedChain presented) {
+    Fingerprint fingerprint = presented.fingerprint();
     if (listed().containsValue(fingerprint.text())) {
       return;
     }
-    boolean named = address.equals(login.server());
-    Optional<Fingerprint> accepted = known.find(login.server());
-    if (!named
+    boolean isNamedServer = address.equals(login.server());
+    Optional<Fingerprint> accepted = knownServers.find(login.server());
+    if (!isNamedServer
         || fingerprint.text().equals(entries.get(REMOVED))
-        || !accepted.map(fingerprint::equals).orElseGet(shown::publiclyTrusted)) {
-      throw CertificateTrust.refusal(address, fingerprint, !named || accepted.isPresent());
+        || !accepted.map(fingerprint::equals).orElseGet(presented::publiclyTrusted)) {
+      throw CertificateTrust.refusal(address, fingerprint, !isNamedServer || accepted.isPresent());
     }
   }
 
   @Override
-  public void responded(URI gateway, Supplier<List<VerifiedGateway>> list) {
-    if (startsUpdate(gateway)) {
+  public void responded(URI gateway, Supplier<List<VerifiedGateway>> fetchGateways) {
+    if (tryStartUpdate(gateway)) {
       try {
-        update(list);
+        update(fetchGateways);
       } catch (MillraceException _) {
         // Ignore the failure, because the user's own call succeeded. The server may run an earlier
         // release, or the data directory may be read-only.
@@ -136,7 +137,7 @@ final class LoginGateways implements GatewaySource {
 
   /// Whether the list needs refreshing, because it is old or another gateway has taken over. If
   /// this returns true, the calling thread must do the update.
-  private synchronized boolean startsUpdate(URI gateway) {
+  private synchronized boolean tryStartUpdate(URI gateway) {
     long nowMillis = clock.currentMillis();
     String updated = entries.getOrDefault(UPDATED, "");
     if (updated.matches("\\d{1,18}")
@@ -149,7 +150,7 @@ final class LoginGateways implements GatewaySource {
     return true;
   }
 
-  private void update(Supplier<List<VerifiedGateway>> list) {
+  private void update(Supplier<List<VerifiedGateway>> fetchGateways) {
     // Only the saved login may update the list. This token may instead be one that is still being
     // tested, or one that has been logged out.
     if (Login.find(home)
@@ -159,7 +160,7 @@ final class LoginGateways implements GatewaySource {
     }
     Map<URI, String> current = new LinkedHashMap<>();
     try {
-      for (VerifiedGateway gateway : list.get().stream().limit(MAX_GATEWAYS).toList()) {
+      for (VerifiedGateway gateway : fetchGateways.get().stream().limit(MAX_GATEWAYS).toList()) {
         // One unusable address must not make the gateways after it look removed.
         Failures.emptyOn(Failures.USER_ERRORS, () -> Login.server(gateway.url()))
             .ifPresent(url -> current.put(url, Fingerprint.parse(gateway.fingerprint()).text()));
@@ -172,7 +173,7 @@ final class LoginGateways implements GatewaySource {
   /// @param current the server's gateway list. If it is empty, the saved list is kept
   private synchronized void save(Map<URI, String> current) {
     if (!current.isEmpty()) {
-      followNamedServer(current);
+      updateNamedServerTrust(current);
       entries.keySet().removeIf(name -> name.startsWith("https://"));
       current.forEach((address, fingerprint) -> entries.put(address.toString(), fingerprint));
     }
@@ -184,14 +185,14 @@ final class LoginGateways implements GatewaySource {
   /// list. If a new gateway is listed at the same address, its certificate is accepted instead. A
   /// proxy's certificate was never in the list, so it remains trusted.
   @GuardedBy("this")
-  private void followNamedServer(Map<URI, String> current) {
-    String accepted = known.find(login.server()).map(Fingerprint::text).orElse("");
+  private void updateNamedServerTrust(Map<URI, String> current) {
+    String accepted = knownServers.find(login.server()).map(Fingerprint::text).orElse("");
     if (listed().containsValue(accepted) && !current.containsValue(accepted)) {
       entries.put(REMOVED, accepted);
     }
     String replacement = current.get(login.server());
     if (replacement != null && accepted.equals(entries.get(REMOVED))) {
-      known.put(login.server(), Optional.of(Fingerprint.parse(replacement)));
+      knownServers.put(login.server(), Optional.of(Fingerprint.parse(replacement)));
     }
   }
 }

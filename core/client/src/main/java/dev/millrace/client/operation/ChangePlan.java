@@ -100,11 +100,12 @@ public record ChangePlan(List<Item> items) {
     private final Map<Consequence, Tally> tallies = new EnumMap<>(Consequence.class);
 
     @GuardedBy("this")
-    private final Set<Map.Entry<Consequence, String>> readers = new HashSet<>();
+    private final Set<Map.Entry<Consequence, String>> countedLinksAndPeople = new HashSet<>();
 
     /// Adds a name. A link or a person counts once, however many files concern it.
     public synchronized void add(Consequence consequence, String name) {
-      if (consequence.concernsAccess() && !readers.add(Map.entry(consequence, name))) {
+      if (consequence.concernsAccess()
+          && !countedLinksAndPeople.add(Map.entry(consequence, name))) {
         return;
       }
       Tally tally = tallies.computeIfAbsent(consequence, _ -> new Tally());

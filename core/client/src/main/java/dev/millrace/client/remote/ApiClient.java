@@ -38,11 +38,11 @@ final class ApiClient implements NodeDispatcher {
   private static final int RESPONSE_BYTES = (int) (64 * ByteUnits.MIB);
 
   private static final int ERROR_BYTES = (int) (64 * ByteUnits.KIB);
-  private static final byte[] NONE = {};
+  private static final byte[] NO_BODY = {};
 
   private final ConnectionPool connections;
   private final String address;
-  private final String common;
+  private final String commonHeaders;
   private final String basePath;
 
   ApiClient(Gateway gateway) {
@@ -54,7 +54,7 @@ final class ApiClient implements NodeDispatcher {
     this.address = Endpoint.of(node).toString();
     String path = node.getRawPath();
     this.basePath = path.endsWith("/") ? path.substring(0, path.length() - 1) : path;
-    this.common =
+    this.commonHeaders =
         "Host: "
             + address
             + "\r\n"
@@ -71,14 +71,16 @@ final class ApiClient implements NodeDispatcher {
     this.address = address;
     this.basePath = "";
     this.connections = connections;
-    this.common = "Host: " + address + "\r\n";
+    this.commonHeaders = "Host: " + address + "\r\n";
   }
 
   /// Starts a watchdog that aborts calls if the node stops responding.
   ApiClient watched(BooleanSupplier canFailOver) {
     Thread.ofVirtual()
         .name("watch-" + address)
-        .start(new StallWatchdog(connections, basePath, common, canFailOver, Clock.system())::run);
+        .start(
+            new StallWatchdog(connections, basePath, commonHeaders, canFailOver, Clock.system())
+                ::run);
     return this;
   }
 
@@ -93,7 +95,7 @@ final class ApiClient implements NodeDispatcher {
   }
 
   /// Aborts all calls in progress.
-  void breakOff() {
+  void abortCalls() {
     connections.breakAll();
   }
 
@@ -128,7 +130,7 @@ final class ApiClient implements NodeDispatcher {
 
   @Override
   public JsonObject json(Call call) {
-    return call(call, NONE, 0, ApiClient::readJson);
+    return call(call, NO_BODY, 0, ApiClient::readJson);
   }
 
   @Override
@@ -156,14 +158,14 @@ final class ApiClient implements NodeDispatcher {
   }
 
   <T> T call(Call call, ResponseHandler<T> handler) {
-    return call(call, NONE, 0, handler);
+    return call(call, NO_BODY, 0, handler);
   }
 
   private <T> T call(Call call, byte[] body, int length, ResponseHandler<T> handler) {
     try (Reply reply = send(call, call, body, length)) {
       return handler.apply(reply.response());
     } catch (IOException e) {
-      throw broken(e);
+      throw connectionFailure(e);
     }
   }
 
@@ -178,7 +180,7 @@ final class ApiClient implements NodeDispatcher {
             ? call
             : call.with("Transfer-Encoding", "chunked")
                 .with(ApiNames.SHARED_FILE, ApiNames.NAMED_LATER);
-    return send(call, local, NONE, 0);
+    return send(call, local, NO_BODY, 0);
   }
 
   /// @param local the request to send instead of `call` if the node is on this machine
@@ -189,7 +191,7 @@ final class ApiClient implements NodeDispatcher {
         return new Reply(reused, reused.local() ? local : call, body, length).orFailure();
       } catch (IOException e) {
         if (reused.hasReceivedBytes() || !call.repeatable()) {
-          throw broken(e);
+          throw connectionFailure(e);
         }
       }
     }
@@ -197,7 +199,7 @@ final class ApiClient implements NodeDispatcher {
     try {
       return new Reply(connection, connection.local() ? local : call, body, length).orFailure();
     } catch (IOException e) {
-      throw broken(e);
+      throw connectionFailure(e);
     }
   }
 
@@ -214,14 +216,14 @@ final class ApiClient implements NodeDispatcher {
       return Optional.empty();
     }
     try {
-      Reply reply = new Reply(connection, call.with("Transfer-Encoding", "chunked"), NONE, 0);
+      Reply reply = new Reply(connection, call.with("Transfer-Encoding", "chunked"), NO_BODY, 0);
       if (reply.response().failed()) {
         reply.close();
         return Optional.empty();
       }
       return Optional.of(reply);
     } catch (IOException e) {
-      throw broken(e);
+      throw connectionFailure(e);
     }
   }
 
@@ -233,7 +235,7 @@ final class ApiClient implements NodeDispatcher {
     private final String method;
 
     /// Whether the request body is still open.
-    private boolean open;
+    private boolean requestBodyOpen;
 
     private HttpReply response;
 
@@ -241,10 +243,10 @@ final class ApiClient implements NodeDispatcher {
         throws IOException {
       this.connection = connection;
       this.method = call.method();
-      this.open = call.headers().containsKey(ApiNames.SHARED_FILE);
+      this.requestBodyOpen = call.headers().containsKey(ApiNames.SHARED_FILE);
       boolean received = false;
       try {
-        connection.send(call.under(basePath), common, body, length);
+        connection.send(call.under(basePath), commonHeaders, body, length);
         response = receive();
         received = true;
       } finally {
@@ -256,7 +258,7 @@ final class ApiClient implements NodeDispatcher {
 
     private HttpReply receive() throws IOException {
       HttpReply next = connection.receive(method);
-      while (next.status() < 200 && !(open && next.status() == EARLY_HINTS)) {
+      while (next.status() < 200 && !(requestBodyOpen && next.status() == EARLY_HINTS)) {
         next = connection.receive(method);
       }
       return next;
@@ -278,7 +280,7 @@ final class ApiClient implements NodeDispatcher {
 
     /// Whether the node has only described the version so far, and is waiting for [#name].
     boolean waits() {
-      return open;
+      return requestBodyOpen;
     }
 
     /// Tells the node which file it may write the content to. If there is no file, or the node
@@ -298,12 +300,12 @@ final class ApiClient implements NodeDispatcher {
     /// Ends the request's body.
     void endBody() throws IOException {
       connection.endChunks();
-      open = false;
+      requestBodyOpen = false;
     }
 
     @Override
     public void close() {
-      release(connection, !open && response.keepsConnection());
+      release(connection, !requestBodyOpen && response.keepsConnection());
     }
   }
 
@@ -316,23 +318,23 @@ final class ApiClient implements NodeDispatcher {
     try {
       connection.send(
           call.under(basePath).with("Transfer-Encoding", "chunked").with("Expect", "100-continue"),
-          common,
-          NONE,
+          commonHeaders,
+          NO_BODY,
           0);
       HttpReply response = connection.receive(call.method());
-      boolean whole = false;
+      boolean bodyFullySent = false;
       if (response.status() == 100) {
-        whole = uploadBody(connection, upload);
+        bodyFullySent = uploadBody(connection, upload);
         response = connection.receive(call.method());
       }
       if (response.failed()) {
         throw failure(response);
       }
       T result = handler.apply(response);
-      reusable = whole && response.keepsConnection();
+      reusable = bodyFullySent && response.keepsConnection();
       return result;
     } catch (IOException e) {
-      throw broken(e);
+      throw connectionFailure(e);
     } finally {
       release(connection, reusable);
     }
@@ -417,7 +419,7 @@ final class ApiClient implements NodeDispatcher {
     }
   }
 
-  MillraceException broken(IOException e) {
+  MillraceException connectionFailure(IOException e) {
     if (connections.closed()) {
       return new MillraceException(
           ErrorCode.INTERRUPTED, "client: it was closed during a call: open another one", e);

@@ -26,16 +26,16 @@ final class ApiPool implements AutoCloseable {
   }
 
   /// @param name the cache key, which must differ whenever the address or credentials do
-  synchronized ApiClient get(String name, Supplier<ApiClient> make) {
+  synchronized ApiClient get(String name, Supplier<ApiClient> factory) {
     if (closed) {
       throw new MillraceException(ErrorCode.INTERRUPTED, "client: it was closed: open another one");
     }
-    return apis.computeIfAbsent(name, _ -> make.get().watched(canFailOver));
+    return apis.computeIfAbsent(name, _ -> factory.get().watched(canFailOver));
   }
 
   /// Aborts any calls in progress to one node.
   synchronized void breakOff(String name) {
-    Optional.ofNullable(apis.get(name)).ifPresent(ApiClient::breakOff);
+    Optional.ofNullable(apis.get(name)).ifPresent(ApiClient::abortCalls);
   }
 
   @Override

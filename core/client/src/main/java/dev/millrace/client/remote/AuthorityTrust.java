@@ -44,23 +44,23 @@ public final class AuthorityTrust implements TlsChoice {
 
   private final BearerToken token;
   private final Optional<Path> file;
-  private final Consumer<String> told;
+  private final Consumer<String> warnings;
 
   @GuardedBy("this")
   private @Nullable TlsChoice chosen;
 
-  private AuthorityTrust(BearerToken token, Optional<Path> file, Consumer<String> told) {
+  private AuthorityTrust(BearerToken token, Optional<Path> file, Consumer<String> warnings) {
     this.token = token;
     this.file = file;
-    this.told = told;
+    this.warnings = warnings;
   }
 
   /// Returns TLS settings that save the authority's certificate in a file. Until that file exists,
   /// a gateway that doesn't support TLS is called unencrypted.
   ///
-  /// @param told receives a warning before such a gateway is called
-  public static TlsChoice keptIn(Path file, BearerToken token, Consumer<String> told) {
-    return new AuthorityTrust(token, Optional.of(file), told);
+  /// @param warnings receives a warning before such a gateway is called
+  public static TlsChoice keptIn(Path file, BearerToken token, Consumer<String> warnings) {
+    return new AuthorityTrust(token, Optional.of(file), warnings);
   }
 
   /// Returns TLS settings that don't save the authority, and never fall back to plain HTTP.
@@ -82,26 +82,27 @@ public final class AuthorityTrust implements TlsChoice {
     }
     X509Certificate authority;
     try {
-      authority = learn(gateway);
+      authority = fetchProvenAuthority(gateway);
     } catch (SSLException e) {
       if (file.isEmpty() || !ApiClient.respondedInClear(e)) {
         throw e;
       }
-      told.accept(
+      warnings.accept(
           "gateway %s: it does not support HTTPS, so the token and the files are sent unencrypted: upgrade it"
               .formatted(gateway));
       return PLAIN;
     }
-    file.ifPresent(path -> keep(path, authority));
+    file.ifPresent(path -> saveAuthority(path, authority));
     return verifying(gateway, authority);
   }
 
-  private X509Certificate learn(Endpoint gateway) throws IOException {
+  private X509Certificate fetchProvenAuthority(Endpoint gateway) throws IOException {
     AtomicReference<X509Certificate> last = new AtomicReference<>();
-    TlsChoice any =
+    TlsChoice acceptAnyCertificate =
         TlsChoice.of(ServerTrust.context(shown -> last.set(shown.chain().getLast())), NAME);
     try (ConnectionPool connections =
-            new ConnectionPool(gateway.host(), gateway.port(), Optional.empty(), any);
+            new ConnectionPool(
+                gateway.host(), gateway.port(), Optional.empty(), acceptAnyCertificate);
         HttpConnection connection = connections.connect();
         var _ = connection.limit(RESPONSE_TIMEOUT)) {
       Call call = new Call("GET", ApiNames.AUTHORITY_PROOF, Map.of());
@@ -124,14 +125,15 @@ public final class AuthorityTrust implements TlsChoice {
 
   /// Saves the authority's certificate in a file. Several commands may do so at once, and the
   /// folder may be read-only.
-  private void keep(Path path, X509Certificate authority) {
-    Path own = path.resolveSibling(path.getFileName() + "." + ProcessHandle.current().pid());
+  private void saveAuthority(Path path, X509Certificate authority) {
+    Path temporaryFile =
+        path.resolveSibling(path.getFileName() + "." + ProcessHandle.current().pid());
     try {
-      Pem.write(own, authority);
-      Files.move(own, path, StandardCopyOption.ATOMIC_MOVE);
+      Pem.write(temporaryFile, authority);
+      Files.move(temporaryFile, path, StandardCopyOption.ATOMIC_MOVE);
     } catch (IOException e) {
       if (!Files.exists(path)) {
-        told.accept(
+        warnings.accept(
             "file %s: it can't be written, so a later command may accept plain HTTP: make its folder writable"
                 .formatted(path));
       }
@@ -139,7 +141,7 @@ public final class AuthorityTrust implements TlsChoice {
   }
 
   private TlsChoice verifying(Endpoint gateway, X509Certificate authority) {
-    Consumer<ServerTrust.PresentedChain> judge =
+    Consumer<ServerTrust.PresentedChain> chainCheck =
         shown ->
             shown
                 .problemUnder(authority, Clock.system())
@@ -153,6 +155,6 @@ public final class AuthorityTrust implements TlsChoice {
                               file.map(path -> "; if the cluster was replaced, remove " + path)
                                   .orElse("")));
                 });
-    return TlsChoice.of(ServerTrust.context(judge), NAME);
+    return TlsChoice.of(ServerTrust.context(chainCheck), NAME);
   }
 }

@@ -61,7 +61,7 @@ final class Download {
       }
       withoutProgress = received > before ? 0 : withoutProgress + 1;
       if (withoutProgress >= ATTEMPTS_WITHOUT_PROGRESS) {
-        throw api.broken(
+        throw api.connectionFailure(
             new IOException("the download keeps failing after " + received + " bytes"));
       }
     }

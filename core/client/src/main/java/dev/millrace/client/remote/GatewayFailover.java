@@ -38,7 +38,7 @@ final class GatewayFailover implements NodeDispatcher {
   @Override
   public <T> T attempt(BooleanSupplier repeatable, Function<ApiClient, T> call) {
     Set<ApiClient> tried = new HashSet<>();
-    MillraceException told = null;
+    MillraceException errorToReport = null;
     Gateway gateway = current;
     while (true) {
       ApiClient api = api(gateway);
@@ -57,14 +57,17 @@ final class GatewayFailover implements NodeDispatcher {
         }
         tried.add(api);
         // An error from a gateway that handled the call is more useful than a connection failure.
-        told = told != null && e.getCause() instanceof ApiClient.NotConnected ? told : e;
+        errorToReport =
+            errorToReport != null && e.getCause() instanceof ApiClient.NotConnected
+                ? errorToReport
+                : e;
         Optional<Gateway> next = next(gateway, tried);
         next.ifPresent(other -> current = other);
         boolean refusedLate =
             !(e.getCause() instanceof IOException)
                 && clock.nanoTime() - startNanos > LATE_REFUSAL.toNanos();
         if (next.isEmpty() || refusedLate) {
-          throw told;
+          throw errorToReport;
         }
         gateway = next.get();
       }

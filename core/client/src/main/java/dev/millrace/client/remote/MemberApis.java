@@ -60,17 +60,17 @@ public final class MemberApis implements AutoCloseable {
 
   /// Aborts the calls in progress to a member, so that they can go to another one.
   public void breakOff(Member member) {
-    pool.breakOff(name(member));
+    pool.breakOff(cacheKey(member));
   }
 
-  private static String name(Member member) {
+  private static String cacheKey(Member member) {
     return member.id() + "@" + member.addresses().data();
   }
 
   private ApiClient api(Member member) {
     Endpoint data = member.addresses().data();
     return pool.get(
-        name(member),
+        cacheKey(member),
         () ->
             new ApiClient(
                 data.toString(),

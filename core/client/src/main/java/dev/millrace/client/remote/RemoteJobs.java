@@ -62,11 +62,11 @@ sealed class RemoteJobs implements Jobs permits ForwardedJobs {
           Math.max(
               0,
               atMost.toMillis() - TimeUnit.NANOSECONDS.toMillis(Clock.system().nanoTime() - start));
-      long turnMillis = Math.min(leftMillis, ApiNames.POLL_MILLIS);
+      long pollMillis = Math.min(leftMillis, ApiNames.POLL_MILLIS);
       Target target =
-          job(id).with("revision", Long.toString(revision)).with("wait", Long.toString(turnMillis));
+          job(id).with("revision", Long.toString(revision)).with("wait", Long.toString(pollMillis));
       JobProgress progress = JobJson.progress(api.json(Call.of("GET", target)));
-      if (progress.revision() > revision || turnMillis == leftMillis) {
+      if (progress.revision() > revision || pollMillis == leftMillis) {
         return progress;
       }
     }
@@ -106,23 +106,23 @@ sealed class RemoteJobs implements Jobs permits ForwardedJobs {
   }
 
   @Override
-  public Explanation explain(JobId id, int mostInputs) {
-    return ExplanationJson.explanation(api.json(Call.of("GET", provenance(id, mostInputs))));
+  public Explanation explain(JobId id, int maxInputs) {
+    return ExplanationJson.explanation(api.json(Call.of("GET", provenance(id, maxInputs))));
   }
 
   @Override
-  public Explanation explain(JobId id, int firstInput, int mostInputs) {
+  public Explanation explain(JobId id, int firstInput, int maxInputs) {
     if (firstInput == 0) {
-      return explain(id, mostInputs);
+      return explain(id, maxInputs);
     }
     return PagedCall.ifKnown(
-            api, provenance(id, mostInputs).with("from", Integer.toString(firstInput)))
+            api, provenance(id, maxInputs).with("from", Integer.toString(firstInput)))
         .map(ExplanationJson::explanation)
-        .orElseGet(() -> Jobs.super.explain(id, firstInput, mostInputs));
+        .orElseGet(() -> Jobs.super.explain(id, firstInput, maxInputs));
   }
 
-  private static Target provenance(JobId id, int mostInputs) {
-    return job(id).segment("provenance").with("inputs", Integer.toString(mostInputs));
+  private static Target provenance(JobId id, int maxInputs) {
+    return job(id).segment("provenance").with("inputs", Integer.toString(maxInputs));
   }
 
   @Override

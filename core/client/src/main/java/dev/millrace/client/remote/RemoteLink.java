@@ -75,12 +75,12 @@ public final class RemoteLink implements AutoCloseable {
     Counted out = new Counted(sink, from);
     Map<NodeId, Long> byNode = new TreeMap<>();
     if (first.folder()) {
-      return new Sources(byNode, archive(out));
+      return new Sources(byNode, downloadArchive(out));
     }
     if (from == 0 && !first.chunks().isEmpty()) {
       relay(first, 1, out); // Get the first byte from the gateway, so that it counts the download.
     }
-    long direct = 0;
+    long directBytes = 0;
     LinkPlan plan = first;
     for (int withoutProgress = 0;
         !plan.chunks().isEmpty() && withoutProgress < PLANS_WITHOUT_PROGRESS; ) {
@@ -91,7 +91,7 @@ public final class RemoteLink implements AutoCloseable {
             .bytesByNode()
             .forEach((node, bytes) -> byNode.merge(node, bytes, Long::sum));
       }
-      direct += out.position - before;
+      directBytes += out.position - before;
       withoutProgress = out.position == before ? withoutProgress + 1 : 0;
       if (out.position < plan.end()) {
         relay(first, Math.min(first.sizeBytes(), out.position + Limits.CHUNK_BYTES), out);
@@ -104,7 +104,7 @@ public final class RemoteLink implements AutoCloseable {
     if (out.position < first.sizeBytes() || first.sizeBytes() == 0) {
       relay(first, first.sizeBytes(), out);
     }
-    return new Sources(byNode, out.position - from - direct);
+    return new Sources(byNode, out.position - from - directBytes);
   }
 
   /// Fetches the plan for a later position, and fails with PRECONDITION_FAILED if the file has
@@ -122,12 +122,12 @@ public final class RemoteLink implements AutoCloseable {
   /// Downloads through the gateway, from the current position of `out` up to `to`.
   private void relay(LinkPlan plan, long to, Counted out) {
     long from = out.position;
-    Call same = call(Optional.empty()).with("If-Match", '"' + plan.etag() + '"');
+    Call sameVersion = call(Optional.empty()).with("If-Match", '"' + plan.etag() + '"');
     new Download(api, out, BLOCK_BYTES)
-        .run(got ->
-            from + got == 0 && to == plan.sizeBytes()
-                ? same
-                : same.with("Range", "bytes=" + (from + got) + "-" + (to - 1)));
+        .run(receivedBytes ->
+            from + receivedBytes == 0 && to == plan.sizeBytes()
+                ? sameVersion
+                : sameVersion.with("Range", "bytes=" + (from + receivedBytes) + "-" + (to - 1)));
     if (out.position != to) {
       throw new MillraceException(
           ErrorCode.UNAVAILABLE,
@@ -137,11 +137,11 @@ public final class RemoteLink implements AutoCloseable {
   }
 
   /// Downloads the archive of a folder, which can't be resumed.
-  private long archive(Counted out) {
+  private long downloadArchive(Counted out) {
     new Download(api, out, BLOCK_BYTES)
-        .run(got -> {
-          if (got > 0) {
-            throw api.broken(new IOException("the archive is incomplete"));
+        .run(receivedBytes -> {
+          if (receivedBytes > 0) {
+            throw api.connectionFailure(new IOException("the archive is incomplete"));
           }
           return call(Optional.empty());
         });

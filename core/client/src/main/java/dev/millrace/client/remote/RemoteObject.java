@@ -54,13 +54,13 @@ final class RemoteObject implements OpenObject {
     this.nodes = nodes;
     this.api = api;
     this.reply = reply;
-    boolean understood = false;
+    boolean headersParsed = false;
     try {
       this.info = ObjectHeaders.read(ref, reply.response().headers());
       this.part = range.resolve(info.sizeBytes());
-      understood = true;
+      headersParsed = true;
     } finally {
-      if (!understood) {
+      if (!headersParsed) {
         reply.close();
       }
     }
@@ -68,7 +68,7 @@ final class RemoteObject implements OpenObject {
 
   /// Implements [Plans#open]. An older gateway ignores the request for a plan, and sends the
   /// content.
-  static Plans.Opened orPlan(
+  static Plans.Opened openOrGetPlan(
       NodeDispatcher nodes, ApiClient api, ObjectRef ref, ByteRange range, long leastBytes) {
     Call call = call(ref, range);
     if (call.method().equals("GET")) {
@@ -81,14 +81,14 @@ final class RemoteObject implements OpenObject {
     try (reply) {
       return new Plans.Opened.Planned(PlanJson.readPlan(ApiClient.readJson(reply.response())));
     } catch (IOException e) {
-      throw api.broken(e);
+      throw api.connectionFailure(e);
     }
   }
 
   private static Call call(ObjectRef ref, ByteRange range) {
-    boolean nothing = range.equals(new ByteRange.Suffix(0)); // a node rejects this range
-    Call call = Call.of(nothing ? "HEAD" : "GET", RemoteFiles.object("objects", ref));
-    return nothing || range.equals(ByteRange.whole()) ? call : call.with("Range", text(range));
+    boolean isEmptyRange = range.equals(new ByteRange.Suffix(0)); // a node rejects this range
+    Call call = Call.of(isEmptyRange ? "HEAD" : "GET", RemoteFiles.object("objects", ref));
+    return isEmptyRange || range.equals(ByteRange.whole()) ? call : call.with("Range", text(range));
   }
 
   private static Call partCall(ObjectRef version, ByteRange range) {
@@ -118,14 +118,14 @@ final class RemoteObject implements OpenObject {
   public void writeTo(OutputStream sink) {
     try {
       if (reply.waits()) {
-        reply.name(file(sink));
+        reply.name(sharedFileOf(sink));
       }
       if (ApiNames.LINES.equals(reply.response().headers().get("content-type"))) {
-        follow((FileSink) sink, new TransferLines(reply.response().body()));
+        forwardProgress((FileSink) sink, new TransferLines(reply.response().body()));
         return;
       }
     } catch (IOException e) {
-      throw api.broken(e);
+      throw api.connectionFailure(e);
     }
     long end = part.offset() + part.length();
     new Download(nodes, sink, BLOCK_BYTES)
@@ -135,19 +135,19 @@ final class RemoteObject implements OpenObject {
                 partCall(info.ref(), new ByteRange.Between(part.offset() + position, end - 1)));
   }
 
-  private Optional<SharedFile> file(OutputStream sink) {
+  private Optional<SharedFile> sharedFileOf(OutputStream sink) {
     return sink instanceof FileSink file && part.length() >= RemotePut.SHARED_BYTES
         ? file.path().flatMap(SharedFile::at)
         : Optional.empty();
   }
 
   /// Passes progress on to the sink until the node has written all bytes.
-  private void follow(FileSink sink, TransferLines lines) throws IOException {
+  private void forwardProgress(FileSink sink, TransferLines lines) throws IOException {
     while (true) {
       switch (lines.next()) {
         case TransferLine.Moved moved -> Download.tell(sink, moved.bytes());
         case TransferLine.Done _ -> {
-          lines.end();
+          lines.requireEnd();
           Download.tell(sink, part.length());
           return;
         }

@@ -34,7 +34,8 @@ final class RemotePlans implements Plans {
 
   @Override
   public Plans.Opened open(ObjectRef ref, ByteRange range, long leastBytes) {
-    return api.attempt(() -> true, node -> RemoteObject.orPlan(api, node, ref, range, leastBytes));
+    return api.attempt(
+        () -> true, node -> RemoteObject.openOrGetPlan(api, node, ref, range, leastBytes));
   }
 
   @Override
@@ -50,25 +51,25 @@ final class RemotePlans implements Plans {
 
   @Override
   public Plans.Placed place(Id128 plan, ChunkPosition position, Set<NodeId> avoid) {
-    return PlanJson.placed(step(plan, "place", PlanJson.of(position, avoid)));
+    return PlanJson.placed(postAction(plan, "place", PlanJson.of(position, avoid)));
   }
 
   @Override
   public void failed(Id128 plan, ChunkId chunk, Map<NodeId, ErrorCode> reasons) {
-    step(plan, "failed", PlanJson.of(chunk, reasons));
+    postAction(plan, "failed", PlanJson.of(chunk, reasons));
   }
 
   @Override
   public ObjectInfo commit(Id128 plan, String md5) {
-    return VersionJson.object(step(plan, "commit", new JsonObject().with("md5", md5)));
+    return VersionJson.object(postAction(plan, "commit", new JsonObject().with("md5", md5)));
   }
 
   @Override
   public void abort(Id128 plan) {
-    step(plan, "abort", new JsonObject());
+    postAction(plan, "abort", new JsonObject());
   }
 
-  private JsonObject step(Id128 plan, String name, JsonObject body) {
+  private JsonObject postAction(Id128 plan, String name, JsonObject body) {
     return api.json(
         Call.of("POST", ApiClient.path("plans").segment(plan.toString()).segment(name)), body);
   }

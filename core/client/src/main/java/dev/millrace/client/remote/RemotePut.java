@@ -37,7 +37,7 @@ final class RemotePut {
   private static final int BLOCK_BYTES = (int) (256 * ByteUnits.KIB);
 
   /// How many bytes are sent between checks for an early error response from the node.
-  private static final long LOOK_BYTES = 4 * ByteUnits.MIB;
+  private static final long REFUSAL_CHECK_BYTES = 4 * ByteUnits.MIB;
 
   /// The minimum size at which a file is passed by path to a node on this machine, instead of being
   /// sent.
@@ -48,10 +48,10 @@ final class RemotePut {
   private final byte[] block = new byte[BLOCK_BYTES];
 
   /// The length of the body's first block, or negative until it has been read.
-  private int first = -1;
+  private int firstBlockBytes = -1;
 
   /// Whether the first block was overwritten by later ones.
-  private boolean advanced;
+  private boolean firstBlockOverwritten;
 
   RemotePut(PutRequest request, InputStream body) {
     this.request = request;
@@ -62,11 +62,11 @@ final class RemotePut {
   ///
   /// @return false if part of the body has been consumed and can't be read again
   boolean rewind() {
-    if (advanced && body instanceof FileBody file && file.rewind()) {
-      advanced = false;
-      first = -1;
+    if (firstBlockOverwritten && body instanceof FileBody file && file.rewind()) {
+      firstBlockOverwritten = false;
+      firstBlockBytes = -1;
     }
-    return !advanced;
+    return !firstBlockOverwritten;
   }
 
   ObjectInfo run(ApiClient api) {
@@ -86,13 +86,13 @@ final class RemotePut {
         return follow(api, file, shared.get());
       }
     }
-    if (first < 0) {
-      first = fill();
+    if (firstBlockBytes < 0) {
+      firstBlockBytes = fill();
     }
-    call = with(call, found());
-    if (first < block.length) {
-      JsonObject response = api.json(call, block, first);
-      request.progress().accept(first);
+    call = with(call, attributesWithSparseness());
+    if (firstBlockBytes < block.length) {
+      JsonObject response = api.json(call, block, firstBlockBytes);
+      request.progress().accept(firstBlockBytes);
       return VersionJson.object(response);
     }
     return VersionJson.object(api.upload(call, this::sendAll, ApiClient::readJson));
@@ -101,13 +101,14 @@ final class RemotePut {
   /// Returns the file's attributes, including whether it has holes, which the node can't tell from
   /// the content. A long file is always checked, because most of it hasn't been read yet. A short
   /// file is checked only if it contains a block of zeros.
-  private FileAttributes found() {
+  private FileAttributes attributesWithSparseness() {
     FileAttributes file = request.file();
     if (!(body instanceof FileBody local) || file.equals(FileAttributes.NONE)) {
       return file;
     }
-    boolean likely = first == block.length || SparseFiles.anyZeroBlock(block, 0, first);
-    return file.withSparse(likely && SparseFiles.hasHoles(local.path()));
+    boolean mayHaveHoles =
+        firstBlockBytes == block.length || SparseFiles.anyZeroBlock(block, 0, firstBlockBytes);
+    return file.withSparse(mayHaveHoles && SparseFiles.hasHoles(local.path()));
   }
 
   static Call with(Call call, FileAttributes file) {
@@ -124,16 +125,16 @@ final class RemotePut {
       while (true) {
         switch (lines.next()) {
           case TransferLine.Moved moved -> {
-            check(file::readElsewhere);
+            notifyBody(file::readElsewhere);
             request.progress().accept(moved.bytes());
           }
           case TransferLine.Read read -> {
-            check(() -> file.endedElsewhere(read.bytes()));
+            notifyBody(() -> file.endedElsewhere(read.bytes()));
             request.progress().accept(read.bytes());
             reply.endBody();
           }
           case TransferLine.Done done -> {
-            lines.end();
+            lines.requireEnd();
             return done.version();
           }
           case TransferLine.Unwritable _ -> throw new IOException("it wrote where it should read");
@@ -141,7 +142,7 @@ final class RemotePut {
         }
       }
     } catch (IOException e) {
-      throw api.broken(e);
+      throw api.connectionFailure(e);
     }
   }
 
@@ -151,7 +152,7 @@ final class RemotePut {
     void tell() throws IOException;
   }
 
-  private void check(BodyCallback callback) {
+  private void notifyBody(BodyCallback callback) {
     try {
       callback.tell();
     } catch (IOException e) {
@@ -193,16 +194,16 @@ final class RemotePut {
 
   private boolean sendAll(HttpConnection connection) throws IOException {
     long sent = 0;
-    long looked = 0;
-    for (int count = first; count > 0; count = fill()) {
-      if (sent - looked >= LOOK_BYTES) {
-        looked = sent;
+    long sentAtLastCheck = 0;
+    for (int count = firstBlockBytes; count > 0; count = fill()) {
+      if (sent - sentAtLastCheck >= REFUSAL_CHECK_BYTES) {
+        sentAtLastCheck = sent;
         if (connection.isResponsePending()) {
           return false;
         }
       }
       connection.sendChunk(ByteBuffer.wrap(block, 0, count));
-      advanced = true;
+      firstBlockOverwritten = true;
       sent += count;
       request.progress().accept(sent);
     }

@@ -59,8 +59,8 @@ final class StallWatchdog {
       int pending = 0;
       while (!connections.closed()) {
         Waits.pause("client", PAUSE);
-        pending = connections.inUse() && silent() ? pending + 1 : 0;
-        if (pending >= probesBeforeBreakingOff() && !connections.movedWithin(IDLE_TIMEOUT)) {
+        pending = connections.inUse() && probeTimesOut() ? pending + 1 : 0;
+        if (pending >= failedProbesBeforeAbort() && !connections.movedWithin(IDLE_TIMEOUT)) {
           connections.breakAll();
           pending = 0;
         }
@@ -70,17 +70,17 @@ final class StallWatchdog {
     }
   }
 
-  private int probesBeforeBreakingOff() {
+  private int failedProbesBeforeAbort() {
     if (!canFailOver.getAsBoolean()) {
       return PROBES_WITHOUT_FAILOVER;
     }
     return connections.transfers() ? PROBES_IN_A_TRANSFER : 1;
   }
 
-  private boolean silent() {
+  private boolean probeTimesOut() {
     try {
       HttpConnection idle = connections.takeIdle(true);
-      return silent(idle == null ? connections.connect() : idle);
+      return probeTimesOut(idle == null ? connections.connect() : idle);
     } catch (ConnectException _) {
       return false; // The machine is up, and will close a dead process's connections.
     } catch (IOException _) {
@@ -88,7 +88,7 @@ final class StallWatchdog {
     }
   }
 
-  private boolean silent(HttpConnection connection) {
+  private boolean probeTimesOut(HttpConnection connection) {
     long sentNanos = clock.nanoTime();
     ConnectionTimeout limit = connection.limit(() -> untilNextCheck(sentNanos));
     boolean reusable;
@@ -98,12 +98,12 @@ final class StallWatchdog {
     } catch (IOException _) {
       reusable = false;
     }
-    if (reusable && !limit.passed()) {
+    if (reusable && !limit.expired()) {
       connections.giveBack(connection);
     } else {
       connections.discard(connection);
     }
-    return limit.passed();
+    return limit.expired();
   }
 
   /// Returns how long to wait before checking a probe's timeout again. Sampling this machine's load

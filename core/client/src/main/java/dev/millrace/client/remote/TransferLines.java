@@ -34,7 +34,7 @@ final class TransferLines {
   }
 
   /// Checks that the response ends here.
-  void end() throws IOException {
+  void requireEnd() throws IOException {
     if (source.read() >= 0) {
       throw new IOException("its response goes on after its last line");
     }

@@ -9,22 +9,22 @@ public final class Wildcards {
   /// lengths.
   public static boolean match(String pattern, String text) {
     int p = 0;
-    int star = -1;
-    int resume = 0;
+    int lastStarIndex = -1;
+    int backtrackIndex = 0;
     for (int t = 0; t < text.length(); ) {
       if (p < pattern.length() && pattern.charAt(p) == '*') {
-        star = p++;
-        resume = t;
+        lastStarIndex = p++;
+        backtrackIndex = t;
       } else if (p < pattern.length() && pattern.charAt(p) == '?') {
         p++;
         t = text.offsetByCodePoints(t, 1);
       } else if (p < pattern.length() && pattern.charAt(p) == text.charAt(t)) {
         p++;
         t++;
-      } else if (star >= 0) {
-        p = star + 1;
-        resume = text.offsetByCodePoints(resume, 1);
-        t = resume;
+      } else if (lastStarIndex >= 0) {
+        p = lastStarIndex + 1;
+        backtrackIndex = text.offsetByCodePoints(backtrackIndex, 1);
+        t = backtrackIndex;
       } else {
         return false;
       }

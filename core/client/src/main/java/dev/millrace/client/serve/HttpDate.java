@@ -12,13 +12,13 @@ import java.util.Optional;
 
 /// Formats and parses the dates in HTTP headers (RFC 9110 section 5.6.7).
 public final class HttpDate {
-  private static final DateTimeFormatter FIXED =
+  private static final DateTimeFormatter OUTPUT_FORMAT =
       DateTimeFormatter.ofPattern("EEE, dd MMM uuuu HH:mm:ss 'GMT'", Locale.US)
           .withZone(ZoneOffset.UTC);
 
   /// The formats that are accepted. The first also allows a one-digit day, and the others are the
   /// RFC's two obsolete formats.
-  private static final List<DateTimeFormatter> READ =
+  private static final List<DateTimeFormatter> ACCEPTED_FORMATS =
       List.of(
           DateTimeFormatter.RFC_1123_DATE_TIME,
           new DateTimeFormatterBuilder()
@@ -32,12 +32,12 @@ public final class HttpDate {
 
   /// Formats a time, such as `Sun, 06 Nov 1994 08:49:37 GMT`.
   public static String format(long millis) {
-    return FIXED.format(Instant.ofEpochMilli(millis));
+    return OUTPUT_FORMAT.format(Instant.ofEpochMilli(millis));
   }
 
   /// Parses a date into seconds since 1970, or returns nothing when the text is not a date.
   public static Optional<Long> parseSeconds(String text) {
-    for (DateTimeFormatter form : READ) {
+    for (DateTimeFormatter form : ACCEPTED_FORMATS) {
       try {
         return Optional.of(
             form.withZone(ZoneOffset.UTC).parse(text, Instant::from).getEpochSecond());

@@ -25,7 +25,7 @@ record ReadConditions(
         exchange.header("If-Range"));
   }
 
-  boolean any() {
+  boolean hasConditions() {
     return Stream.of(match, unmodifiedSince, noneMatch, modifiedSince, range)
         .anyMatch(Optional::isPresent);
   }
@@ -33,7 +33,7 @@ record ReadConditions(
   /// Whether a precondition fails, so that the response is 412.
   boolean failed(ObjectInfo version) {
     return match
-        .map(tags -> !names(tags, version, false))
+        .map(tags -> !matchesEtag(tags, version, false))
         .or(() -> unmodifiedSince.flatMap(date -> modifiedAfter(date, version)))
         .orElse(false);
   }
@@ -41,7 +41,7 @@ record ReadConditions(
   /// Whether the response is 304, provided that no precondition fails.
   boolean notModified(ObjectInfo version) {
     return noneMatch
-        .map(tags -> names(tags, version, true))
+        .map(tags -> matchesEtag(tags, version, true))
         .or(() -> modifiedSince.flatMap(date -> modifiedAfter(date, version)).map(is -> !is))
         .orElse(false);
   }
@@ -52,11 +52,11 @@ record ReadConditions(
     return range.map(tag -> tag.equals('"' + version.etag() + '"')).orElse(true);
   }
 
-  private static boolean names(String tags, ObjectInfo version, boolean weakToo) {
+  private static boolean matchesEtag(String tags, ObjectInfo version, boolean allowWeak) {
     return tags.equals("*")
         || TAG.matcher(tags)
             .results()
-            .filter(tag -> weakToo || tag.group(1) == null)
+            .filter(tag -> allowWeak || tag.group(1) == null)
             .anyMatch(tag -> version.etag().equals(tag.group(tag.group(2) == null ? 3 : 2)));
   }
 

@@ -58,11 +58,11 @@ public final class ResultName {
     String folder = from.inputFolder().orElse("");
     // In an archive of one folder, each label begins with that folder's name.
     String path = first.ref().bucket() + "/" + first.ref().key();
-    String top = first.label().substring(0, first.label().indexOf('/') + 1);
-    if (!top.isEmpty()
+    String topFolder = first.label().substring(0, first.label().indexOf('/') + 1);
+    if (!topFolder.isEmpty()
         && path.endsWith(first.label())
-        && folder.startsWith(top, path.length() - first.label().length())) {
-      return KeyPaths.name(top);
+        && folder.startsWith(topFolder, path.length() - first.label().length())) {
+      return KeyPaths.name(topFolder);
     }
     return KeyPaths.name(from.inputCount() == 1 ? first.label() : folder);
   }

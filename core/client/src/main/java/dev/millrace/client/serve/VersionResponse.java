@@ -44,16 +44,16 @@ public final class VersionResponse {
 
   private final Exchange exchange;
   private final ReadConditions conditions;
-  private final Optional<ByteRange> asked;
+  private final Optional<ByteRange> requestedRange;
   private Optional<String> fileName = Optional.empty();
   private Optional<String> inlineType = Optional.empty();
-  private Function<ObjectInfo, Map<String, String>> further = _ -> Map.of();
-  private BiPredicate<OpenObject, Map<String, String>> shortcut = (_, _) -> false;
+  private Function<ObjectInfo, Map<String, String>> extraHeaders = _ -> Map.of();
+  private BiPredicate<OpenObject, Map<String, String>> alternativeSender = (_, _) -> false;
 
   public VersionResponse(Exchange exchange) {
     this.exchange = exchange;
     this.conditions = ReadConditions.of(exchange);
-    this.asked = exchange.header("Range").flatMap(RangeHeader::parse);
+    this.requestedRange = exchange.header("Range").flatMap(RangeHeader::parse);
   }
 
   /// Sets the name of the download. The default is the last part of the key.
@@ -70,25 +70,25 @@ public final class VersionResponse {
 
   /// Adds header fields, or replaces the default ones.
   public VersionResponse withHeaders(Function<ObjectInfo, Map<String, String>> headers) {
-    further = headers;
+    extraHeaders = headers;
     return this;
   }
 
   /// Sets an alternative way to send the content and its headers. It is tried first, and returns
   /// whether it has responded.
   public VersionResponse via(BiPredicate<OpenObject, Map<String, String>> other) {
-    shortcut = other;
+    alternativeSender = other;
     return this;
   }
 
   /// Whether the request has a condition.
   public boolean conditional() {
-    return conditions.any();
+    return conditions.hasConditions();
   }
 
   /// The requested range, ignoring any conditions.
   public ByteRange range() {
-    return asked.orElse(ByteRange.whole());
+    return requestedRange.orElse(ByteRange.whole());
   }
 
   public void send(Files files, ObjectRef ref) {
@@ -108,7 +108,7 @@ public final class VersionResponse {
         // Otherwise Jetty would send a length of 0, which section 8.6 forbids.
         headers.put("Content-Length", Long.toString(version.sizeBytes()));
         exchange.respond(new Response(NOT_MODIFIED, headers, new byte[0]));
-      } else if (ranged(version) && !satisfiable(version)) {
+      } else if (honoursRange(version) && !satisfiable(version)) {
         refuseRange(version);
       } else {
         sendBytes(object);
@@ -117,12 +117,12 @@ public final class VersionResponse {
   }
 
   private ByteRange choose(ObjectInfo version) {
-    return ranged(version) && satisfiable(version) ? range() : ByteRange.whole();
+    return honoursRange(version) && satisfiable(version) ? range() : ByteRange.whole();
   }
 
   /// Whether to honour the `Range` header, which is ignored for an empty version.
-  private boolean ranged(ObjectInfo version) {
-    return asked.isPresent() && version.sizeBytes() > 0 && conditions.allowsRange(version);
+  private boolean honoursRange(ObjectInfo version) {
+    return requestedRange.isPresent() && version.sizeBytes() > 0 && conditions.allowsRange(version);
   }
 
   private boolean satisfiable(ObjectInfo version) {
@@ -155,13 +155,13 @@ public final class VersionResponse {
     headers.put("Content-Security-Policy", ContentSandbox.policy(inlineType.orElse("")));
     headers.put("Accept-Ranges", "bytes");
     headers.putAll(cacheHeaders(version));
-    if (ranged(version)) {
+    if (honoursRange(version)) {
       long last = part.offset() + part.length() - 1;
       headers.put(
           "Content-Range", "bytes " + part.offset() + "-" + last + "/" + version.sizeBytes());
     }
-    if (!shortcut.test(object, headers)) {
-      int status = ranged(version) ? PARTIAL_CONTENT : 200;
+    if (!alternativeSender.test(object, headers)) {
+      int status = honoursRange(version) ? PARTIAL_CONTENT : 200;
       exchange.respond(status, headers, OptionalLong.of(part.length()), object::writeTo);
     }
   }
@@ -173,7 +173,7 @@ public final class VersionResponse {
     headers.put("ETag", '"' + version.etag() + '"');
     headers.put("Last-Modified", HttpDate.format(version.createdMillis()));
     headers.put("Cache-Control", "private, no-cache");
-    headers.putAll(further.apply(version));
+    headers.putAll(extraHeaders.apply(version));
     return headers;
   }
 

@@ -50,30 +50,31 @@ public final class ClientSocket implements WebSocket.Listener, TextSocket {
     // The JDK's client rejects non-standard host names, such as those with `_`, so it gets the IP
     // address instead. Only a pinned fingerprint is accepted then, because a certificate issued for
     // the address proves nothing about the name.
-    boolean standard = url.hasStandardHost();
-    var outside =
+    boolean hasStandardHost = url.hasStandardHost();
+    var externalClient =
         new ExternalHttpClient(
-            address.proxy(), Optional.of(ServerTrust.pinned(address.fingerprint(), standard)));
-    String server = address.url().getAuthority() + outside.through();
+            address.proxy(),
+            Optional.of(ServerTrust.pinned(address.fingerprint(), hasStandardHost)));
+    String server = address.url().getAuthority() + externalClient.proxyDescription();
     try {
-      url = standard ? url : url.byAddress();
+      url = hasStandardHost ? url : url.byAddress();
     } catch (UnknownHostException e) {
       return CompletableFuture.failedFuture(refusal(server, e));
     }
-    HttpClient client = outside.forWebSocket();
-    var end = new ClientSocket(client, limitChars, listener);
+    HttpClient client = externalClient.forWebSocket();
+    var clientSocket = new ClientSocket(client, limitChars, listener);
     return client
         .newWebSocketBuilder()
         .connectTimeout(ExternalHttpClient.CONNECT_TIMEOUT)
         .header("Authorization", "Bearer " + token)
-        .buildAsync(URI.create(url.origin().replaceFirst("^http", "ws") + url.rest()), end)
+        .buildAsync(URI.create(url.origin().replaceFirst("^http", "ws") + url.rest()), clientSocket)
         .handle((opened, failure) -> {
           if (failure != null) {
             client.shutdownNow();
             throw refusal(server, failure);
           }
-          end.socket = opened;
-          return end;
+          clientSocket.socket = opened;
+          return clientSocket;
         });
   }
 

@@ -30,7 +30,7 @@ public final class ConnectionPool implements AutoCloseable {
 
   /// How long an idle connection is kept. This is much less than the node's idle timeout, so that
   /// the node rarely closes a connection just before it is reused.
-  private static final long KEPT_NANOS = TimeUnit.SECONDS.toNanos(15);
+  private static final long MAX_IDLE_NANOS = TimeUnit.SECONDS.toNanos(15);
 
   /// A request that must not be sent twice gets a connection that was used within this time, or a
   /// new one.
@@ -38,7 +38,7 @@ public final class ConnectionPool implements AutoCloseable {
 
   /// No new connection is opened for this long after [#breakAll]. The kernel of a stopped node
   /// still accepts connections, so each retried call would hang again.
-  private static final long REST_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+  private static final long RECONNECT_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
   private record Idle(HttpConnection connection, long sinceNanos) {}
 
@@ -46,7 +46,7 @@ public final class ConnectionPool implements AutoCloseable {
   private final int port;
   private final Optional<Path> socket;
   private final TlsChoice tls;
-  private volatile boolean first = true;
+  private volatile boolean firstHandshake = true;
 
   @GuardedBy("this")
   private final ArrayDeque<Idle> idle = new ArrayDeque<>();
@@ -58,7 +58,7 @@ public final class ConnectionPool implements AutoCloseable {
   private boolean closed;
 
   @GuardedBy("this")
-  private long restUntilNanos = Clock.system().nanoTime();
+  private long noConnectUntilNanos = Clock.system().nanoTime();
 
   /// @param socket a Unix-domain socket to try before TCP
   public ConnectionPool(String host, int port, Optional<Path> socket) {
@@ -71,7 +71,7 @@ public final class ConnectionPool implements AutoCloseable {
   ///   resumed as long as the same context is used
   public ConnectionPool(String host, int port, SSLContext tls) {
     this(host, port, Optional.empty(), TlsChoice.of(tls, Optional.empty()));
-    this.first = false;
+    this.firstHandshake = false;
   }
 
   /// Creates a pool that uses the Unix-domain socket if possible, and otherwise TCP, with or
@@ -95,7 +95,7 @@ public final class ConnectionPool implements AutoCloseable {
       return null;
     }
     long age = Clock.system().nanoTime() - newest.sinceNanos;
-    if (age > (repeatable ? KEPT_NANOS : FRESH_NANOS)) {
+    if (age > (repeatable ? MAX_IDLE_NANOS : FRESH_NANOS)) {
       newest.connection.close();
       return null;
     }
@@ -109,16 +109,16 @@ public final class ConnectionPool implements AutoCloseable {
 
   /// Opens a new connection.
   ///
-  /// @param atMost the timeout, which is capped at five seconds unless the machine is overloaded
-  public HttpConnection connect(Duration atMost) throws IOException {
+  /// @param timeout the timeout, which is capped at five seconds unless the machine is overloaded
+  public HttpConnection connect(Duration timeout) throws IOException {
     synchronized (this) {
       checkOpen();
-      if (Clock.system().nanoTime() - restUntilNanos < 0) {
+      if (Clock.system().nanoTime() - noConnectUntilNanos < 0) {
         throw new ConnectException("it recently timed out");
       }
     }
     Duration longest = Clock.system().stretch(CONNECT_TIMEOUT);
-    HttpConnection connection = reach(atMost.compareTo(longest) < 0 ? atMost : longest);
+    HttpConnection connection = reach(timeout.compareTo(longest) < 0 ? timeout : longest);
     synchronized (this) {
       if (!closed) {
         lent.add(connection);
@@ -134,7 +134,7 @@ public final class ConnectionPool implements AutoCloseable {
     return socket.isPresent() && Files.exists(socket.get());
   }
 
-  private HttpConnection reach(Duration atMost) throws IOException {
+  private HttpConnection reach(Duration timeout) throws IOException {
     if (socket.isPresent() && maybeLocal()) {
       try {
         return new HttpConnection(PlainTransport.connect(socket.get()), true);
@@ -145,10 +145,11 @@ public final class ConnectionPool implements AutoCloseable {
     }
     Optional<TlsChoice.Settings> settings = tls.choose(host, port);
     if (settings.isEmpty()) {
-      return new HttpConnection(PlainTransport.connect(host, port, atMost), false);
+      return new HttpConnection(PlainTransport.connect(host, port, timeout), false);
     }
-    TlsTransport transport = TlsTransport.connect(settings.get(), host, port, atMost, first);
-    first = false;
+    TlsTransport transport =
+        TlsTransport.connect(settings.get(), host, port, timeout, firstHandshake);
+    firstHandshake = false;
     return new HttpConnection(transport, false);
   }
 
@@ -160,7 +161,7 @@ public final class ConnectionPool implements AutoCloseable {
     }
     long nowNanos = Clock.system().nanoTime();
     idle.addFirst(new Idle(connection, nowNanos));
-    while (idle.size() > MAX_IDLE || nowNanos - idle.getLast().sinceNanos > KEPT_NANOS) {
+    while (idle.size() > MAX_IDLE || nowNanos - idle.getLast().sinceNanos > MAX_IDLE_NANOS) {
       idle.removeLast().connection.close();
     }
   }
@@ -187,7 +188,7 @@ public final class ConnectionPool implements AutoCloseable {
 
   /// Ends all connections. Running calls fail, and later ones connect again.
   public synchronized void breakAll() {
-    restUntilNanos = Clock.system().nanoTime() + REST_NANOS;
+    noConnectUntilNanos = Clock.system().nanoTime() + RECONNECT_PAUSE_NANOS;
     idle.forEach(entry -> entry.connection.close());
     idle.clear();
     lent.forEach(HttpConnection::close);

@@ -22,38 +22,39 @@ public final class ConnectionTimeout implements AutoCloseable {
   private static final ScheduledThreadPoolExecutor TIMER = timer();
 
   private final AtomicReference<State> state = new AtomicReference<>(State.RUNNING);
-  private final Supplier<Duration> left;
-  private final Runnable breakOff;
-  private volatile @Nullable Future<?> end;
+  private final Supplier<Duration> remainingTime;
+  private final Runnable closeConnection;
+  private volatile @Nullable Future<?> scheduledCheck;
 
-  private ConnectionTimeout(Supplier<Duration> left, Runnable breakOff) {
-    this.left = left;
-    this.breakOff = breakOff;
+  private ConnectionTimeout(Supplier<Duration> remainingTime, Runnable closeConnection) {
+    this.remainingTime = remainingTime;
+    this.closeConnection = closeConnection;
   }
 
-  /// @param breakOff closes the connection, and must not block
-  static ConnectionTimeout start(Duration atMost, Runnable breakOff) {
-    return new ConnectionTimeout(() -> Duration.ZERO, breakOff).checkIn(atMost);
+  /// @param closeConnection closes the connection, and must not block
+  static ConnectionTimeout start(Duration atMost, Runnable closeConnection) {
+    return new ConnectionTimeout(() -> Duration.ZERO, closeConnection).scheduleCheck(atMost);
   }
 
   /// Starts a timeout that can be extended.
   ///
-  /// @param left supplies the remaining time, and is called again whenever that time has passed
-  static ConnectionTimeout start(Supplier<Duration> left, Runnable breakOff) {
-    return new ConnectionTimeout(left, breakOff).checkIn(left.get());
+  /// @param remainingTime supplies the remaining time, and is called again whenever that time has
+  ///   passed
+  static ConnectionTimeout start(Supplier<Duration> remainingTime, Runnable closeConnection) {
+    return new ConnectionTimeout(remainingTime, closeConnection).scheduleCheck(remainingTime.get());
   }
 
-  private ConnectionTimeout checkIn(Duration time) {
-    end = TIMER.schedule(this::check, time.toNanos(), TimeUnit.NANOSECONDS);
+  private ConnectionTimeout scheduleCheck(Duration time) {
+    scheduledCheck = TIMER.schedule(this::check, time.toNanos(), TimeUnit.NANOSECONDS);
     return this;
   }
 
   private void check() {
-    Duration more = left.get();
+    Duration more = remainingTime.get();
     if (more.isPositive() && state.get() == State.RUNNING) {
-      checkIn(more);
+      scheduleCheck(more);
     } else if (state.compareAndSet(State.RUNNING, State.PASSED)) {
-      breakOff.run();
+      closeConnection.run();
     }
   }
 
@@ -71,14 +72,14 @@ public final class ConnectionTimeout implements AutoCloseable {
 
   /// Whether the timeout expired before the operation finished. If so, the connection has been
   /// closed.
-  public boolean passed() {
+  public boolean expired() {
     return state.get() == State.PASSED;
   }
 
   /// Cancels the timeout.
   @Override
   public void close() {
-    Future<?> next = end;
+    Future<?> next = scheduledCheck;
     if (state.compareAndSet(State.RUNNING, State.KEPT) && next != null) {
       next.cancel(false);
     }

@@ -34,7 +34,7 @@ public final class ExternalHttpClient {
   static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
 
   /// The body of an error response is truncated to this size.
-  private static final int REFUSAL_BYTES = 64 << 10;
+  private static final int MAX_ERROR_BODY_BYTES = 64 << 10;
 
   /// A host name verifier for names that contain `_`, which the JDK never matches with a
   /// certificate. The JDK still verifies the chain.
@@ -81,7 +81,7 @@ public final class ExternalHttpClient {
 
   /// A phrase that names the proxy in an error message, such as ` through the proxy gate:3128`. It
   /// is empty if there is no proxy.
-  public String through() {
+  public String proxyDescription() {
     return proxy
         .map(it -> " through the proxy " + it.getHostString() + ":" + it.getPort())
         .orElse("");
@@ -89,8 +89,8 @@ public final class ExternalHttpClient {
 
   /// Sends a request once.
   ///
-  /// @param silence the timeout for each read, including reads of the body
-  public Reply send(Request request, Duration silence) throws IOException {
+  /// @param readTimeout the timeout for each read, including reads of the body
+  public Reply send(Request request, Duration readTimeout) throws IOException {
     // Use `HttpURLConnection`, because the JDK's `HttpClient` has no timeout for reading a body.
     URL url = request.url.toURL();
     var connection =
@@ -107,7 +107,7 @@ public final class ExternalHttpClient {
     connection.setRequestMethod(request.method);
     connection.setInstanceFollowRedirects(false);
     connection.setConnectTimeout((int) CONNECT_TIMEOUT.toMillis());
-    connection.setReadTimeout((int) silence.toMillis());
+    connection.setReadTimeout((int) readTimeout.toMillis());
     connection.setRequestProperty("Accept", "*/*");
     connection.setRequestProperty("Accept-Encoding", "identity");
     request.headers.forEach(connection::setRequestProperty);
@@ -156,7 +156,7 @@ public final class ExternalHttpClient {
     }
     boolean redirect = status / 100 == 3;
     try (InputStream error = redirect ? connection.getInputStream() : connection.getErrorStream()) {
-      byte[] body = error == null ? new byte[0] : error.readNBytes(REFUSAL_BYTES);
+      byte[] body = error == null ? new byte[0] : error.readNBytes(MAX_ERROR_BODY_BYTES);
       return new Reply(status, headers, new ByteArrayInputStream(body));
     }
   }

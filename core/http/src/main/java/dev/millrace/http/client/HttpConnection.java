@@ -40,7 +40,7 @@ public final class HttpConnection implements AutoCloseable {
 
   /// When this call last sent or received bytes of a large or chunked body, or 0 if it hasn't yet.
   /// The chunks may be mere progress reports about a file that the node is transferring.
-  private volatile long movedNanos;
+  private volatile long lastTransferNanos;
 
   /// @param local whether the transport is a Unix-domain socket
   HttpConnection(Transport transport, boolean local) {
@@ -65,12 +65,13 @@ public final class HttpConnection implements AutoCloseable {
   }
 
   /// Sends the head of a request and, in the same packet, a body that is already complete.
-  public void send(Call call, String common, byte[] body, int bodyLength) throws IOException {
+  public void send(Call call, String commonHeaders, byte[] body, int bodyLength)
+      throws IOException {
     hasReceivedBytes = false;
-    movedNanos = 0;
+    lastTransferNanos = 0;
     StringBuilder head = new StringBuilder(512);
     head.append(call.method()).append(' ').append(call.target()).append(" HTTP/1.1\r\n");
-    head.append(common);
+    head.append(commonHeaders);
     for (Map.Entry<String, String> field : call.headers().entrySet()) {
       head.append(field.getKey()).append(": ").append(field.getValue()).append("\r\n");
     }
@@ -147,9 +148,9 @@ public final class HttpConnection implements AutoCloseable {
 
   /// Requests an upgrade from HTTP to the [CallHandler] protocol, a lighter request-response
   /// framing between nodes. If the node declines, the connection continues with HTTP.
-  public void offerCalls(String target, String common) throws IOException {
+  public void offerCalls(String target, String commonHeaders) throws IOException {
     var offer = Map.of("Connection", "Upgrade", "Upgrade", CallHandler.PROTOCOL);
-    send(new Call("GET", target, offer), common, new byte[0], 0);
+    send(new Call("GET", target, offer), commonHeaders, new byte[0], 0);
     HttpReply response = receive("GET");
     upgraded = response.status() == 101;
     var _ = response.body().readNBytes(INPUT_BYTES);
@@ -217,17 +218,17 @@ public final class HttpConnection implements AutoCloseable {
   }
 
   void noteMovement() {
-    movedNanos = Clock.system().nanoTime();
+    lastTransferNanos = Clock.system().nanoTime();
   }
 
   /// Whether the present call has a large body.
   boolean transfers() {
-    return movedNanos != 0;
+    return lastTransferNanos != 0;
   }
 
   /// Whether bytes of a large body were sent or received within this time.
   boolean movedWithin(Duration time) {
-    long lastNanos = movedNanos;
+    long lastNanos = lastTransferNanos;
     return lastNanos != 0 && Clock.system().nanoTime() - lastNanos < time.toNanos();
   }
 

@@ -23,7 +23,7 @@ public record HttpReply(int status, Map<String, String> headers, ReplyBody body)
   public static final class ReplyBody extends BlockInput {
     private static final int CHUNKED = -1;
     private static final int HEX = 16;
-    private static final int LAST_FIELDS = 64;
+    private static final int MAX_TRAILER_FIELDS = 64;
 
     private final HttpConnection connection;
     private final boolean chunked;
@@ -86,7 +86,7 @@ public record HttpReply(int status, Map<String, String> headers, ReplyBody body)
       }
       if (remaining == 0) {
         for (int i = 0; !line().isEmpty(); i++) {
-          if (i >= LAST_FIELDS) {
+          if (i >= MAX_TRAILER_FIELDS) {
             throw new TruncatedReply("too many trailer fields", null);
           }
         }

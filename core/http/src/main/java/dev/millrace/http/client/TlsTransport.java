@@ -42,8 +42,8 @@ final class TlsTransport implements Transport {
       TlsChoice.Settings settings, String host, int port, Duration atMost, boolean first)
       throws IOException {
     Socket socket = new Socket();
-    Duration whole = first ? FIRST_HANDSHAKE : atMost;
-    ConnectionTimeout limit = ConnectionTimeout.start(whole, () -> breakOff(socket));
+    Duration totalTimeout = first ? FIRST_HANDSHAKE : atMost;
+    ConnectionTimeout limit = ConnectionTimeout.start(totalTimeout, () -> closeQuietly(socket));
     try {
       socket.setTcpNoDelay(true);
       socket.setKeepAlive(true);
@@ -61,9 +61,10 @@ final class TlsTransport implements Transport {
       tls.setSoTimeout(0);
       return new TlsTransport(socket, tls);
     } catch (IOException | RuntimeException e) {
-      breakOff(socket);
-      if (limit.passed()) {
-        throw new SocketTimeoutException("no TLS connection within " + whole.toMillis() + " ms");
+      closeQuietly(socket);
+      if (limit.expired()) {
+        throw new SocketTimeoutException(
+            "no TLS connection within " + totalTimeout.toMillis() + " ms");
       }
       throw e;
     } finally {
@@ -103,10 +104,10 @@ final class TlsTransport implements Transport {
   /// Closes the socket without sending TLS's `close_notify`, which would block behind a hung write.
   @Override
   public void close() {
-    breakOff(socket);
+    closeQuietly(socket);
   }
 
-  private static void breakOff(Socket socket) {
+  private static void closeQuietly(Socket socket) {
     try {
       socket.close();
     } catch (IOException e) {

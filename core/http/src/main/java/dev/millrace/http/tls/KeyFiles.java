@@ -32,9 +32,10 @@ public record KeyFiles(Path certificate, Path key) {
     var encoded = new PKCS8EncodedKeySpec(readPkcs8());
     GeneralSecurityException cause = null;
     try {
-      PrivateKey own = KeyFactory.getInstance(certified.getAlgorithm()).generatePrivate(encoded);
-      if (match(own, certified)) {
-        return new ServerKey(own, chain);
+      PrivateKey privateKey =
+          KeyFactory.getInstance(certified.getAlgorithm()).generatePrivate(encoded);
+      if (match(privateKey, certified)) {
+        return new ServerKey(privateKey, chain);
       }
     } catch (GeneralSecurityException e) {
       cause = e;
@@ -66,16 +67,16 @@ public record KeyFiles(Path certificate, Path key) {
         key, "it has no private key: set api.key to the PEM file that contains the key", null);
   }
 
-  private static boolean match(PrivateKey own, PublicKey certified)
+  private static boolean match(PrivateKey privateKey, PublicKey certified)
       throws GeneralSecurityException {
     Signature signature =
         Signature.getInstance(
-            switch (own.getAlgorithm()) {
+            switch (privateKey.getAlgorithm()) {
               case "RSA" -> "SHA256withRSA";
               case "EC" -> "SHA256withECDSA";
-              default -> own.getAlgorithm();
+              default -> privateKey.getAlgorithm();
             });
-    signature.initSign(own);
+    signature.initSign(privateKey);
     signature.update(certified.getEncoded());
     byte[] signed = signature.sign();
     signature.initVerify(certified);

@@ -37,7 +37,7 @@ final class SelfSignedCertificates {
   /// need replacing.
   private static final Duration LIFETIME = Duration.ofDays(20 * 365L);
 
-  private static final Duration CLOCKS_DIFFER = Duration.ofDays(1);
+  private static final Duration CLOCK_SKEW_ALLOWANCE = Duration.ofDays(1);
   private static final int SERIAL_BITS = 120;
 
   private SelfSignedCertificates() {}
@@ -56,7 +56,7 @@ final class SelfSignedCertificates {
       KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
       generator.initialize(new ECGenParameterSpec("secp256r1"), random);
       KeyPair pair = generator.generateKeyPair();
-      Date from = Date.from(now.minus(CLOCKS_DIFFER));
+      Date from = Date.from(now.minus(CLOCK_SKEW_ALLOWANCE));
       Date until = Date.from(now.plus(LIFETIME));
       var signed =
           new JcaX509v3CertificateBuilder(name, serial, from, until, name, pair.getPublic())

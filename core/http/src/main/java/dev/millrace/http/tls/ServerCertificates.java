@@ -22,14 +22,14 @@ public final class ServerCertificates {
   private static final Logger LOG = LoggerFactory.getLogger(ServerCertificates.class);
 
   private final Optional<KeyFiles> files;
-  private final SelfSignedCertificateStore own;
+  private final SelfSignedCertificateStore selfSigned;
   private final Supplier<ServerKey> internal;
 
   @GuardedBy("this")
-  private String version = "";
+  private String filesVersion = "";
 
   @GuardedBy("this")
-  private @Nullable ServerKey given;
+  private @Nullable ServerKey configuredKey;
 
   @GuardedBy("this")
   private @Nullable SSLContext context;
@@ -42,13 +42,15 @@ public final class ServerCertificates {
   ///   line trusts
   /// @throws MillraceException CONFIGURATION
   public ServerCertificates(
-      Optional<KeyFiles> files, SelfSignedCertificateStore own, Supplier<ServerKey> internal) {
+      Optional<KeyFiles> files,
+      SelfSignedCertificateStore selfSigned,
+      Supplier<ServerKey> internal) {
     this.files = files;
-    this.own = own;
+    this.selfSigned = selfSigned;
     this.internal = internal;
     if (files.isPresent()) {
-      version = files.get().version();
-      given = files.get().read();
+      filesVersion = files.get().version();
+      configuredKey = files.get().read();
     }
   }
 
@@ -56,20 +58,21 @@ public final class ServerCertificates {
   public synchronized SSLContext context() {
     files.ifPresent(this::reload);
     if (context == null) {
-      ServerKey fixed = given;
-      context = new SniKeySelector(fixed == null ? own::key : () -> fixed, internal).context();
+      ServerKey fixed = configuredKey;
+      context =
+          new SniKeySelector(fixed == null ? selfSigned::key : () -> fixed, internal).context();
     }
     return context;
   }
 
   private synchronized void reload(KeyFiles from) {
     String found = from.version();
-    if (found.equals(version)) {
+    if (found.equals(filesVersion)) {
       return;
     }
-    version = found;
+    filesVersion = found;
     try {
-      given = from.read();
+      configuredKey = from.read();
       context = null;
       LOG.info("event=certificate-reloaded fingerprint={}", fingerprint());
     } catch (MillraceException e) {
@@ -82,7 +85,7 @@ public final class ServerCertificates {
   /// Replaces the self-signed certificate if it is in use and isn't valid for `host`. Clients that
   /// remember its fingerprint must then confirm the new one.
   public synchronized void cover(String host) {
-    if (given == null && own.renewUnlessValidFor(host)) {
+    if (configuredKey == null && selfSigned.renewUnlessValidFor(host)) {
       context = null;
       LOG.info("event=certificate-replaced host={} fingerprint={}", host, fingerprint());
     }
@@ -90,21 +93,22 @@ public final class ServerCertificates {
 
   /// The fingerprint of the certificate that browsers get. Throws CONFIGURATION.
   public synchronized Fingerprint fingerprint() {
-    return Fingerprint.of(given == null ? own.certificate() : given.chain().getFirst());
+    return Fingerprint.of(
+        configuredKey == null ? selfSigned.certificate() : configuredKey.chain().getFirst());
   }
 
   /// The certificate that browsers get, followed by its issuers. Empty if a trusted authority has
   /// issued it, because clients should then accept its renewals too. Throws CONFIGURATION.
   public synchronized List<X509Certificate> privateChain() {
-    if (given == null) {
-      return List.of(own.certificate());
+    if (configuredKey == null) {
+      return List.of(selfSigned.certificate());
     }
-    X509Certificate[] chain = given.chain().toArray(X509Certificate[]::new);
+    X509Certificate[] chain = configuredKey.chain().toArray(X509Certificate[]::new);
     // The JDK expects the authentication type "UNKNOWN" for TLS 1.3.
     var presented =
         new ServerTrust.PresentedChain(
-            given.chain(), trust -> trust.checkServerTrusted(chain, "UNKNOWN"));
-    return presented.publiclyTrusted() ? List.of() : given.chain();
+            configuredKey.chain(), trust -> trust.checkServerTrusted(chain, "UNKNOWN"));
+    return presented.publiclyTrusted() ? List.of() : configuredKey.chain();
   }
 
   /// The authority of the internal certificate.

@@ -40,19 +40,19 @@ import org.jspecify.annotations.Nullable;
 /// A trust manager that lets a client verify a server's certificate with a callback, and factories
 /// for the usual client contexts.
 public final class ServerTrust extends X509ExtendedTrustManager {
-  private final Consumer<PresentedChain> judge;
+  private final Consumer<PresentedChain> verifier;
 
-  private ServerTrust(Consumer<PresentedChain> judge) {
-    this.judge = judge;
+  private ServerTrust(Consumer<PresentedChain> verifier) {
+    this.verifier = verifier;
   }
 
-  /// Creates a client context that verifies servers with `judge`.
+  /// Creates a client context that verifies servers with `verifier`.
   ///
-  /// @param judge rejects a certificate by throwing a [MillraceException], which becomes a cause of
-  ///   the handshake failure
-  public static SSLContext context(Consumer<PresentedChain> judge) {
+  /// @param verifier rejects a certificate by throwing a [MillraceException], which becomes a cause
+  ///   of the handshake failure
+  public static SSLContext context(Consumer<PresentedChain> verifier) {
     CurveWarmUp.start();
-    return context(new ServerTrust(judge));
+    return context(new ServerTrust(verifier));
   }
 
   /// Returns a context that accepts a certificate if it has the pinned fingerprint, or if a
@@ -232,7 +232,7 @@ public final class ServerTrust extends X509ExtendedTrustManager {
 
   private void judge(X509Certificate[] chain, Handshake handshake) throws CertificateException {
     try {
-      judge.accept(new PresentedChain(List.of(chain), handshake));
+      verifier.accept(new PresentedChain(List.of(chain), handshake));
     } catch (MillraceException e) {
       throw new CertificateException(e.getMessage(), e);
     }

@@ -25,11 +25,11 @@ final class SniKeySelector extends X509ExtendedKeyManager {
   private static final String PUBLIC = "public";
   private static final String INTERNAL = "internal";
 
-  private final Supplier<ServerKey> usual;
+  private final Supplier<ServerKey> forPublic;
   private final Supplier<ServerKey> internal;
 
-  SniKeySelector(Supplier<ServerKey> usual, Supplier<ServerKey> internal) {
-    this.usual = usual;
+  SniKeySelector(Supplier<ServerKey> forPublic, Supplier<ServerKey> internal) {
+    this.forPublic = forPublic;
     this.internal = internal;
   }
 
@@ -38,18 +38,18 @@ final class SniKeySelector extends X509ExtendedKeyManager {
   }
 
   private ServerKey key(String alias) {
-    return (alias.equals(INTERNAL) ? internal : usual).get();
+    return (alias.equals(INTERNAL) ? internal : forPublic).get();
   }
 
   @Override
   public @Nullable String chooseEngineServerAlias(
       String keyType, Principal @Nullable [] issuers, SSLEngine engine) {
-    boolean asked =
+    boolean wantsInternal =
         engine.getHandshakeSession() instanceof ExtendedSSLSession session
             && session
                 .getRequestedServerNames()
                 .contains(new SNIHostName(ServerCertificates.INTERNAL_NAME));
-    String alias = asked ? INTERNAL : PUBLIC;
+    String alias = wantsInternal ? INTERNAL : PUBLIC;
     try {
       return key(alias).key().getAlgorithm().equals(keyType) ? alias : null;
     } catch (MillraceException e) {

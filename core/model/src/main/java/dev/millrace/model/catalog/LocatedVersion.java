@@ -27,16 +27,16 @@ public record LocatedVersion(ObjectVersion version, List<Volume> volumes) {
   public static LocatedVersion of(
       ObjectVersion version, Function<VolumeId, Optional<Volume>> volumeMap) {
     return new LocatedVersion(
-        version, named(version).flatMap(id -> volumeMap.apply(id).stream()).toList());
+        version, volumeIdsOf(version).flatMap(id -> volumeMap.apply(id).stream()).toList());
   }
 
   /// Returns the manifest's volumes whose rows are missing from [#volumes].
   public List<VolumeId> absent() {
     Set<VolumeId> present = volumes.stream().map(Volume::id).collect(Collectors.toSet());
-    return named(version).filter(id -> !present.contains(id)).toList();
+    return volumeIdsOf(version).filter(id -> !present.contains(id)).toList();
   }
 
-  private static Stream<VolumeId> named(ObjectVersion version) {
+  private static Stream<VolumeId> volumeIdsOf(ObjectVersion version) {
     return version instanceof StoredVersion stored
             && stored.stored().content() instanceof Content.Chunked chunked
         ? chunked.manifest().extents().stream().map(extent -> extent.chunk().volume()).distinct()

@@ -31,11 +31,11 @@ public final class NameQuery {
   private final List<Glob> patterns = new ArrayList<>();
 
   /// The whole query as one pattern, if it has both wildcards and spaces, such as `plate 1*.tif`.
-  private final Optional<Glob> spaced;
+  private final Optional<Glob> wholeQueryPattern;
 
   /// The literal end of a single-term pattern, such as `.pdf` for `*.pdf`. Every matching name
   /// contains it, so it rules out most names cheaply.
-  private final String inEveryName;
+  private final String requiredSubstring;
 
   /// Fails with INVALID_ARGUMENT for a text that is too long. An empty text matches everything.
   public NameQuery(String typed) {
@@ -53,8 +53,9 @@ public final class NameQuery {
     if (typed.length() > Limits.KEY_BYTES || words.size() + patterns.size() > MAX_TERMS) {
       throw invalid("search: it is too long: type at most " + MAX_TERMS + " words");
     }
-    inEveryName = text.contains(" ") ? "" : text.replaceFirst("(?s).*[*?/_-]", "");
-    spaced = Optional.of(text).filter(it -> KeyPattern.isIn(it) && it.contains(" ")).map(Glob::of);
+    requiredSubstring = text.contains(" ") ? "" : text.replaceFirst("(?s).*[*?/_-]", "");
+    wholeQueryPattern =
+        Optional.of(text).filter(it -> KeyPattern.isIn(it) && it.contains(" ")).map(Glob::of);
   }
 
   /// Returns a text in lower case and without accents, however a system has composed them.
@@ -123,12 +124,12 @@ public final class NameQuery {
     if (name.contains(text)) {
       return true;
     }
-    if (patterns.isEmpty() ? !hasAnyWord(name) : !name.contains(inEveryName)) {
+    if (patterns.isEmpty() ? !hasAnyWord(name) : !name.contains(requiredSubstring)) {
       return false;
     }
     String folded = fold(path.substring(0, end));
     return hasTerms(folded, folded.length() - name.length())
-        || (spaced.isPresent() && spaced.get().matches(folded));
+        || (wholeQueryPattern.isPresent() && wholeQueryPattern.get().matches(folded));
   }
 
   private boolean hasAnyWord(String name) {
@@ -140,15 +141,15 @@ public final class NameQuery {
     return false;
   }
 
-  private boolean hasTerms(String path, int name) {
-    return words.stream().allMatch(word -> hasWord(word, path, name))
+  private boolean hasTerms(String path, int nameStart) {
+    return words.stream().allMatch(word -> hasWord(word, path, nameStart))
         && patterns.stream().allMatch(pattern -> pattern.matches(path));
   }
 
   /// Whether a path contains a word. A leading dot must match too, so `.log` does not find `Logos`.
   ///
-  /// @param name the index in the path at which the file name starts
-  private static boolean hasWord(String word, String path, int name) {
+  /// @param nameStart the index in the path at which the file name starts
+  private static boolean hasWord(String word, String path, int nameStart) {
     int first = skipSeparators(word, 0);
     char letter = word.charAt(first);
     for (int at = path.indexOf(letter); at >= 0; at = path.indexOf(letter, at + 1)) {
@@ -156,7 +157,7 @@ public final class NameQuery {
       boolean mayStart =
           word.startsWith(".")
               ? at > 0 && path.charAt(at - 1) == '.'
-              : begins || (first == 0 && at >= name);
+              : begins || (first == 0 && at >= nameStart);
       if (mayStart && isAt(word, path, at, begins)) {
         return true;
       }
@@ -170,9 +171,9 @@ public final class NameQuery {
   private static boolean isAt(String word, String path, int from, boolean beginsWord) {
     int at = from;
     for (int i = skipSeparators(word, 0); i < word.length(); i = skipSeparators(word, i + 1)) {
-      boolean typed = i > 0 && separates(word.charAt(i - 1));
-      int next = beginsWord || typed ? skipSeparators(path, at) : at;
-      if (typed ? next == at && dividesNumbers(word, i - 1) : dividesNumbers(path, at)) {
+      boolean separatorTyped = i > 0 && separates(word.charAt(i - 1));
+      int next = beginsWord || separatorTyped ? skipSeparators(path, at) : at;
+      if (separatorTyped ? next == at && dividesNumbers(word, i - 1) : dividesNumbers(path, at)) {
         return false;
       }
       at = next;

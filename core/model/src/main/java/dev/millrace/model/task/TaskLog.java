@@ -28,7 +28,7 @@ public record TaskLog(long offset, Bytes bytes, NavigableMap<Long, String> input
 
   private static final String ATTEMPT = "attempt";
   private static final String OFFSET = "offset";
-  private static final String INPUT = "at-";
+  private static final String INPUT_KEY_PREFIX = "at-";
 
   /// The metadata space that is reserved for the attempt and the offset.
   private static final int FIXED_METADATA_BYTES = 100;
@@ -41,8 +41,10 @@ public record TaskLog(long offset, Bytes bytes, NavigableMap<Long, String> input
   public static TaskLog stored(byte[] content, Map<String, String> metadata) {
     NavigableMap<Long, String> inputs = new TreeMap<>();
     metadata.forEach((name, value) -> {
-      if (name.startsWith(INPUT)) {
-        inputs.put(Long.parseLong(name.substring(INPUT.length())), URLDecoder.decode(value, UTF_8));
+      if (name.startsWith(INPUT_KEY_PREFIX)) {
+        inputs.put(
+            Long.parseLong(name.substring(INPUT_KEY_PREFIX.length())),
+            URLDecoder.decode(value, UTF_8));
       }
     });
     return new TaskLog(
@@ -61,7 +63,7 @@ public record TaskLog(long offset, Bytes bytes, NavigableMap<Long, String> input
     metadata.put(OFFSET, Long.toString(offset));
     int sizeBytes = FIXED_METADATA_BYTES;
     for (Map.Entry<Long, String> input : inputs.descendingMap().entrySet()) {
-      String name = INPUT + input.getKey();
+      String name = INPUT_KEY_PREFIX + input.getKey();
       String value = URLEncoder.encode(input.getValue(), UTF_8).replace("%2F", "/");
       sizeBytes += name.length() + value.length();
       if (sizeBytes > Limits.METADATA_BYTES) {

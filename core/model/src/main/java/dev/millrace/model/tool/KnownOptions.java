@@ -45,11 +45,11 @@ public final class KnownOptions {
           option.value() instanceof Value.Flag ? ValueMode.NOTHING : ValueMode.VALUE;
       option.typed().forEach(typed -> put(typed, new KnownOption(option, false, valueMode)));
     }
-    String[] halves = ToolTable.OPTIONS.getOrDefault(instruction, "").split("\\|", -1);
-    for (int half = 0; half < halves.length; half++) {
-      for (String entry : halves[half].strip().split(" +", -1)) {
+    String[] sections = ToolTable.OPTIONS.getOrDefault(instruction, "").split("\\|", -1);
+    for (int section = 0; section < sections.length; section++) {
+      for (String entry : sections[section].strip().split(" +", -1)) {
         if (!entry.isEmpty()) {
-          add(entry, half > 0, declared);
+          add(entry, section > 0, declared);
         }
       }
     }
@@ -108,7 +108,7 @@ public final class KnownOptions {
   /// Reads a word that begins with a hyphen and is neither `-` nor `--`.
   public Word read(String word) {
     if (word.startsWith("--")) {
-      return longName(word);
+      return readLongOption(word);
     }
     KnownOption number = known.get(NUMBER);
     if (number != null && word.matches("-\\d+")) {
@@ -116,10 +116,10 @@ public final class KnownOptions {
           new GivenOption(number.option(), word, Optional.of(word.substring(1)), number.lacking());
       return new Word.Options(List.of(given), false);
     }
-    return letters(word);
+    return readShortOptions(word);
   }
 
-  private Word letters(String word) {
+  private Word readShortOptions(String word) {
     List<GivenOption> given = new ArrayList<>();
     for (int i = 1; i < word.length(); i++) {
       String letter = word.substring(i, i + 1);
@@ -140,7 +140,7 @@ public final class KnownOptions {
     return new Word.Options(given, false);
   }
 
-  private Word longName(String word) {
+  private Word readLongOption(String word) {
     int equals = word.indexOf('=');
     String typed = equals < 0 ? word : word.substring(0, equals);
     Set<String> names = longNames(typed.substring(2));
@@ -165,14 +165,14 @@ public final class KnownOptions {
 
   /// Returns the long names that match a possibly abbreviated name, one per option. An exact match
   /// is returned alone.
-  private Set<String> longNames(String begin) {
-    if (begin.length() > 1 && known.containsKey(begin)) {
-      return Set.of(begin);
+  private Set<String> longNames(String prefix) {
+    if (prefix.length() > 1 && known.containsKey(prefix)) {
+      return Set.of(prefix);
     }
     Map<String, String> byOption = new HashMap<>();
     for (Map.Entry<String, KnownOption> entry : known.entrySet()) {
       String name = entry.getKey();
-      if (name.length() > 1 && name.startsWith(begin)) {
+      if (name.length() > 1 && name.startsWith(prefix)) {
         byOption.merge(
             entry.getValue().option().name(), name, (a, b) -> a.compareTo(b) < 0 ? a : b);
       }
@@ -203,14 +203,15 @@ public final class KnownOptions {
   /// @param option the option as typed
   /// @param arguments all the program's arguments
   /// @param rest the words that follow them: the inputs and the output destination
-  /// @param several whether there are several inputs
-  public String lacking(String option, List<String> arguments, List<String> rest, boolean several) {
+  /// @param hasSeveralInputs whether there are several inputs
+  public String lacking(
+      String option, List<String> arguments, List<String> rest, boolean hasSeveralInputs) {
     StringBuilder line = new StringBuilder();
     line.append(instruction)
         .append(": option '")
         .append(option)
         .append("' is not built in: the tool itself has it: run ")
-        .append(ToolCommand.of(instruction, arguments, several));
+        .append(ToolCommand.of(instruction, arguments, hasSeveralInputs));
     rest.forEach(word -> line.append(' ').append(ToolCommand.quoted(word)));
     return line.toString();
   }

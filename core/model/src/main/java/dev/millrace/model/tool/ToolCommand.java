@@ -12,23 +12,26 @@ public final class ToolCommand {
 
   private ToolCommand() {}
 
-  /// @param several whether there are several inputs
-  static String of(String instruction, List<String> arguments, boolean several) {
+  /// @param hasSeveralInputs whether there are several inputs
+  static String of(String instruction, List<String> arguments, boolean hasSeveralInputs) {
     List<String> words = new ArrayList<>();
     words.add(tool(instruction, arguments));
     words.addAll(arguments);
     if (instruction.equals("checksum")) {
       words.removeIf(DIGESTS::contains);
     }
-    String typed = words.stream().map(ToolCommand::quoted).collect(Collectors.joining(" "));
+    String commandLine = words.stream().map(ToolCommand::quoted).collect(Collectors.joining(" "));
     String whole = " --split whole";
     return switch (instruction) {
       // Status 1 of grep means that it found nothing.
-      case "grep" -> "--exec " + quoted(typed + " || [ $? -eq 1 ]") + whole;
-      case "split" -> "--exec " + quoted(typed + " -") + " --files" + whole;
+      case "grep" -> "--exec " + quoted(commandLine + " || [ $? -eq 1 ]") + whole;
+      case "split" -> "--exec " + quoted(commandLine + " -") + " --files" + whole;
       case "sort" ->
-          "--exec " + quoted(typed) + whole + (several ? " --reduce " + quoted(typed) : "");
-      default -> "--exec " + quoted(typed) + whole;
+          "--exec "
+              + quoted(commandLine)
+              + whole
+              + (hasSeveralInputs ? " --reduce " + quoted(commandLine) : "");
+      default -> "--exec " + quoted(commandLine) + whole;
     };
   }
 

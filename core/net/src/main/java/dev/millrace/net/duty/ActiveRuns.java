@@ -38,7 +38,7 @@ final class ActiveRuns {
   DutyRun execute(Duty duty, String subject, Runnable step) {
     var run = new DutyRun();
     synchronized (this) {
-      runs.put(run, new Active(duty, subject, advance()));
+      runs.put(run, new Active(duty, subject, advanceAwakeClock()));
     }
     run.execute(step);
     synchronized (this) {
@@ -50,7 +50,7 @@ final class ActiveRuns {
   /// Returns the duties that have made no progress within their timeout, each mapped to the subject
   /// of a stalled run.
   synchronized Map<Duty, String> overdue() {
-    long now = advance();
+    long now = advanceAwakeClock();
     Map<Duty, String> overdue = new EnumMap<>(Duty.class);
     for (Active run : runs.values()) {
       if (now - run.progressNanos >= run.duty.progressTimeout().toNanos()) {
@@ -63,7 +63,7 @@ final class ActiveRuns {
   /// Advances `awakeNanos`, a clock that excludes the time for which the process was suspended, and
   /// returns it. Also records the progress that runs have reported since the last call.
   @GuardedBy("this")
-  private long advance() {
+  private long advanceAwakeClock() {
     long clockNanos = clock.nanoTime();
     long now = awakeNanos + Math.min(clockNanos - lastNanos, MAX_GAP.toNanos());
     lastNanos = clockNanos;

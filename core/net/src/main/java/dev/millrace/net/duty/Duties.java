@@ -84,10 +84,10 @@ public final class Duties {
 
   /// Returns a view of these duties for a gateway of a cluster.
   ///
-  /// @param first tests whether this is the preferred gateway for [DutyScope#ONE_GATEWAY] duties. A
-  ///   wrong result may delay or repeat work, but does no harm
-  public Duties preferredWhile(BooleanSupplier first) {
-    return new Duties(clock, states, catalogWakeups, catalog, first);
+  /// @param isPreferredGateway tests whether this is the preferred gateway for
+  ///   [DutyScope#ONE_GATEWAY] duties. A wrong result may delay or repeat work, but does no harm
+  public Duties preferredWhile(BooleanSupplier isPreferredGateway) {
+    return new Duties(clock, states, catalogWakeups, catalog, isPreferredGateway);
   }
 
   public Clock clock() {
@@ -164,10 +164,11 @@ public final class Duties {
 
   /// Runs a subject's step in this thread, unless a step for that subject is already running.
   public void runOnce(Duty duty, String subject, Runnable step) {
-    runAlone(duty, subject, step, () -> false);
+    runUnlessAlreadyRunning(duty, subject, step, () -> false);
   }
 
-  private void runAlone(Duty duty, String subject, Runnable step, BooleanSupplier closed) {
+  private void runUnlessAlreadyRunning(
+      Duty duty, String subject, Runnable step, BooleanSupplier closed) {
     if (states.claim(duty, subject)) {
       try {
         // Check after claiming the subject. Closing the duty interrupts the subject's previous
@@ -235,7 +236,7 @@ public final class Duties {
     private final Wakeup catalogChanged = new Wakeup();
 
     /// Accessed only by the timer thread, and by the closing thread after it has joined the timer.
-    private final List<Thread> forks = new ArrayList<>();
+    private final List<Thread> subjectThreads = new ArrayList<>();
 
     Loop(Duty duty) {
       Check.that(!duty.waitsInPause() || catalog.isPresent(), "%s needs a catalog", duty);
@@ -248,7 +249,7 @@ public final class Duties {
       return () -> {
         if (closed.compareAndSet(false, true)) {
           stop(List.of(timer));
-          stop(forks);
+          stop(subjectThreads);
           catalogWakeups.remove(catalogChanged);
           states.stopped(duty);
         }
@@ -309,9 +310,10 @@ public final class Duties {
     }
 
     void fork(Map<String, Runnable> steps) {
-      forks.removeIf(thread -> !thread.isAlive());
+      subjectThreads.removeIf(thread -> !thread.isAlive());
       steps.forEach((subject, step) ->
-          forks.add(thread(() -> runAlone(duty, subject, step, this::isClosed))));
+          subjectThreads.add(
+              thread(() -> runUnlessAlreadyRunning(duty, subject, step, this::isClosed))));
     }
 
     private Thread thread(Runnable work) {

@@ -31,13 +31,13 @@ final class DutyStates {
     final Set<String> failedSubjects = new HashSet<>();
     final Set<String> busySubjects = new HashSet<>();
     DutyState state;
-    int started;
+    int startCount;
 
     Entry(DutyState state) {
       this.state = state;
     }
 
-    void settle(long nowMillis) {
+    void markSucceededIfNoFailures(long nowMillis) {
       if (failedSubjects.isEmpty()) {
         state = state.succeeded(nowMillis);
       }
@@ -60,7 +60,7 @@ final class DutyStates {
     for (Duty duty : Duty.values()) {
       var entry = new Entry(DutyState.pending(duty));
       for (DutyState state : saved) {
-        if (isKept(duty) && state.name().equals(entry.state.name())) {
+        if (isSavedInFile(duty) && state.name().equals(entry.state.name())) {
           entry.state = state;
         }
       }
@@ -77,7 +77,7 @@ final class DutyStates {
     }
   }
 
-  private boolean isKept(Duty duty) {
+  private boolean isSavedInFile(Duty duty) {
     return file.isPresent() && duty.place().alwaysOnMachine();
   }
 
@@ -87,14 +87,14 @@ final class DutyStates {
   }
 
   synchronized void started(Duty duty) {
-    entry(duty).started++;
+    entry(duty).startCount++;
   }
 
   synchronized void stopped(Duty duty) {
     Entry entry = entry(duty);
-    if (--entry.started == 0) {
+    if (--entry.startCount == 0) {
       entry.failedSubjects.clear();
-      entry.state = isKept(duty) ? entry.state : DutyState.pending(duty);
+      entry.state = isSavedInFile(duty) ? entry.state : DutyState.pending(duty);
     }
   }
 
@@ -114,7 +114,7 @@ final class DutyStates {
         duty,
         entry -> {
           if (entry.failedSubjects.retainAll(subjects) || subjects.isEmpty()) {
-            entry.settle(clock.currentMillis());
+            entry.markSucceededIfNoFailures(clock.currentMillis());
           }
         });
   }
@@ -124,7 +124,7 @@ final class DutyStates {
         duty,
         entry -> {
           entry.failedSubjects.remove(subject);
-          entry.settle(clock.currentMillis());
+          entry.markSucceededIfNoFailures(clock.currentMillis());
         });
   }
 
@@ -195,7 +195,7 @@ final class DutyStates {
   private synchronized List<DutyState> all(Map<Duty, String> overdue) {
     List<DutyState> states = new ArrayList<>();
     for (Duty duty : Duty.values()) {
-      if (entry(duty).started > 0 || isKept(duty)) {
+      if (entry(duty).startCount > 0 || isSavedInFile(duty)) {
         DutyState state = entry(duty).state;
         String subject = overdue.get(duty);
         states.add(subject == null ? state : state.overdue(subject, duty.progressTimeout()));

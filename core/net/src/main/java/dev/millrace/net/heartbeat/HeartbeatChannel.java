@@ -38,7 +38,7 @@ final class HeartbeatChannel {
   }
 
   /// Allocates the sequence number of the next outgoing heartbeat.
-  long count(long now) {
+  long nextSequenceNumber(long now) {
     sentCount++;
     if (HeartbeatService.wantsEcho(sentCount)) {
       echoedHeartbeat = sentCount;
@@ -66,7 +66,7 @@ final class HeartbeatChannel {
   /// Records whether the peer is unreachable.
   ///
   /// @return true if that has changed
-  boolean isNow(boolean unreachable) {
+  boolean updateUnreachable(boolean unreachable) {
     boolean changed = this.unreachable != unreachable;
     this.unreachable = unreachable;
     return changed;

@@ -32,10 +32,10 @@ public final class HeartbeatService implements AutoCloseable {
   /// The interval between heartbeats.
   public static final Duration PERIOD = Duration.ofMillis(200);
 
-  private static final int ECHO_EACH = 5;
+  private static final int HEARTBEATS_PER_ECHO = 5;
 
   /// How many datagrams are read before checking again whether heartbeats are due.
-  private static final int BATCH = 256;
+  private static final int MAX_DATAGRAMS_PER_ROUND = 256;
 
   private static final Logger LOG = LoggerFactory.getLogger(HeartbeatService.class);
 
@@ -84,7 +84,7 @@ public final class HeartbeatService implements AutoCloseable {
   }
 
   static boolean wantsEcho(long sequence) {
-    return sequence % ECHO_EACH == 0;
+    return sequence % HEARTBEATS_PER_ECHO == 0;
   }
 
   /// Starts sending heartbeats to a master, replacing any earlier session with it.
@@ -116,7 +116,7 @@ public final class HeartbeatService implements AutoCloseable {
       try {
         if (now - next >= 0) {
           next = now + PERIOD.toNanos();
-          beat(listener.load());
+          sendHeartbeats(listener.load());
         }
         selector.select(Math.max(1, Math.ceilDiv(next - now, 1_000_000L)));
         selector.selectedKeys().clear();
@@ -130,7 +130,7 @@ public final class HeartbeatService implements AutoCloseable {
     }
   }
 
-  private void beat(NodeLoad load) {
+  private void sendHeartbeats(NodeLoad load) {
     masters.forEach(
         (master, peer) -> send(master, peer, new Heartbeat.Ping(load, peer.roundTripMicros())));
   }
@@ -138,7 +138,7 @@ public final class HeartbeatService implements AutoCloseable {
   private void receive() throws IOException {
     // The extra byte reveals datagrams that are too long.
     ByteBuffer buffer = ByteBuffer.allocate(HeartbeatCodec.MAX_BYTES + 1);
-    for (int i = 0; i < BATCH && channel.receive(buffer.clear()) != null; i++) {
+    for (int i = 0; i < MAX_DATAGRAMS_PER_ROUND && channel.receive(buffer.clear()) != null; i++) {
       receive(Arrays.copyOf(buffer.array(), buffer.position()));
     }
   }
@@ -170,16 +170,16 @@ public final class HeartbeatService implements AutoCloseable {
   /// Sends one heartbeat. A packet filter or a missing route makes sending throw, which must affect
   /// only this peer.
   private void send(NodeId to, HeartbeatChannel peer, Heartbeat beat) {
-    long number = peer.count(clock.nanoTime());
+    long number = peer.nextSequenceNumber(clock.nanoTime());
     byte[] datagram =
         HeartbeatCodec.write(new HeartbeatCodec.Signed(self, number, beat), peer.key());
     try {
       channel.send(ByteBuffer.wrap(datagram), peer.address());
-      if (peer.isNow(false)) {
+      if (peer.updateUnreachable(false)) {
         LOG.info("event=pulse-reachable node={} address={}", to, peer.address());
       }
     } catch (IOException | RuntimeException e) {
-      if (peer.isNow(true)) {
+      if (peer.updateUnreachable(true)) {
         LOG.warn(
             "event=pulse-unreachable node={} address={} reason=\"{}\"",
             to,

@@ -44,7 +44,7 @@ public final class LeaderJobKeys implements JobKeys {
   private final Peers peers;
   private final long epoch;
   private final Clock clock;
-  private final LruMap<KeyCalls.TaskKeysRequest, CachedKeys> kept = new LruMap<>(CACHED_KEYS);
+  private final LruMap<KeyCalls.TaskKeysRequest, CachedKeys> cache = new LruMap<>(CACHED_KEYS);
 
   public LeaderJobKeys(ClusterView view, Peers peers, long epoch, Clock clock) {
     this.view = view;
@@ -64,7 +64,7 @@ public final class LeaderJobKeys implements JobKeys {
     var request = new KeyCalls.TaskKeysRequest(epoch, order.job().job(), host, inputs);
     int generation = view.map().member(host).map(Member::generation).orElse(0);
     long now = clock.nanoTime();
-    CachedKeys known = kept.get(request).orElse(null);
+    CachedKeys known = cache.get(request).orElse(null);
     if (known != null
         && known.generation() == generation
         && now - known.askedNanos() < KEPT_FOR.toNanos()) {
@@ -72,7 +72,7 @@ public final class LeaderJobKeys implements JobKeys {
     }
     Bytes keys = peers.callLeader(KeyCalls.TASK_KEYS, request, KeyCalls.TIMEOUT);
     if (inputs.size() <= MAX_INPUTS_KEPT) {
-      kept.put(request, new CachedKeys(keys, generation, now));
+      cache.put(request, new CachedKeys(keys, generation, now));
     }
     return keys;
   }

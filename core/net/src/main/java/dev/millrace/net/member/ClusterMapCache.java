@@ -55,16 +55,18 @@ final class ClusterMapCache {
 
   /// Fetches another node's complete map, in several parts if necessary.
   ///
-  /// @param own the entries that this node already has, which need not be sent
+  /// @param ownEntries the entries that this node already has, which need not be sent
   /// @param masters the certificate of the authority that signs maps
-  /// @param other sends a fetch request to the other node
+  /// @param fetchFromPeer sends a fetch request to the other node
   /// @throws MillraceException UNAUTHENTICATED for a forged map; UNAVAILABLE if the map remains
   ///   incomplete
   static SignedMap fetch(
-      List<Bytes> own, X509Certificate masters, Function<Set<Bytes>, SignedMap> other) {
-    SignedMap map = new SignedMap(Bytes.EMPTY, Bytes.EMPTY, own);
-    for (int part = 0; part <= SignedMap.PARTS; part++) {
-      map = other.apply(map.digests()).filledFrom(map.entries());
+      List<Bytes> ownEntries,
+      X509Certificate masters,
+      Function<Set<Bytes>, SignedMap> fetchFromPeer) {
+    SignedMap map = new SignedMap(Bytes.EMPTY, Bytes.EMPTY, ownEntries);
+    for (int part = 0; part <= SignedMap.MAX_PARTS; part++) {
+      map = fetchFromPeer.apply(map.digests()).filledFrom(map.entries());
       if (!CertificateAuthorities.isSigned(map, masters)) {
         throw new MillraceException(
             ErrorCode.UNAUTHENTICATED,

@@ -38,7 +38,7 @@ public final class ConnectionChecks implements Registration {
   private static final int MEMBERS_PER_STEP = 2;
 
   /// A member is unreachable after this many failures in a row.
-  private static final int FAILURES = 2;
+  private static final int FAILURES_UNTIL_UNREACHABLE = 2;
 
   /// A member whose heartbeats arrive is checked only this often. A broken link stops the
   /// heartbeats too, so this delays only the discovery of a wrong firewall rule or MTU.
@@ -54,7 +54,7 @@ public final class ConnectionChecks implements Registration {
   private final Map<Member, Integer> failures = new ConcurrentHashMap<>();
 
   private final Registration thread;
-  private int turn;
+  private int rotationOffset;
 
   /// Starts the checks.
   public ConnectionChecks(Membership view, Duties duties) {
@@ -64,14 +64,15 @@ public final class ConnectionChecks implements Registration {
   }
 
   private void step() {
-    List<Member> open = new ArrayList<>(view.map().members());
-    open.removeIf(member -> member.liveness() != Liveness.OPEN || member.id().equals(view.self()));
-    failures.keySet().retainAll(open);
-    passedNanos.keySet().retainAll(open);
-    Collections.rotate(open, turn);
-    turn += MEMBERS_PER_STEP;
-    for (int i = 0; i < open.size(); i++) {
-      Member member = open.get(i);
+    List<Member> liveMembers = new ArrayList<>(view.map().members());
+    liveMembers.removeIf(
+        member -> member.liveness() != Liveness.OPEN || member.id().equals(view.self()));
+    failures.keySet().retainAll(liveMembers);
+    passedNanos.keySet().retainAll(liveMembers);
+    Collections.rotate(liveMembers, rotationOffset);
+    rotationOffset += MEMBERS_PER_STEP;
+    for (int i = 0; i < liveMembers.size(); i++) {
+      Member member = liveMembers.get(i);
       if ((i < MEMBERS_PER_STEP && isDue(member)) || failures.containsKey(member)) {
         checks.start(member.id(), () -> check(member));
       }
@@ -86,7 +87,7 @@ public final class ConnectionChecks implements Registration {
   }
 
   private void check(Member member) {
-    if (takesData(member)) {
+    if (acceptsData(member)) {
       failures.remove(member);
       passedNanos.put(member, clock.nanoTime());
     } else {
@@ -94,7 +95,7 @@ public final class ConnectionChecks implements Registration {
     }
   }
 
-  private static boolean takesData(Member member) {
+  private static boolean acceptsData(Member member) {
     try (Socket large = new Socket()) {
       ask(member, large, PADDING_BYTES);
       if (getsResponse(large)) {
@@ -133,7 +134,7 @@ public final class ConnectionChecks implements Registration {
     return failures.isEmpty()
         ? Set.of()
         : failures.entrySet().stream()
-            .filter(entry -> entry.getValue() >= FAILURES)
+            .filter(entry -> entry.getValue() >= FAILURES_UNTIL_UNREACHABLE)
             .map(Map.Entry::getKey)
             .filter(view.map().members()::contains)
             .map(Member::id)

@@ -47,7 +47,7 @@ final class ControlPort implements Registration {
   private final RequestHandler handler;
   private final ZmqMessenger messenger;
   private final HeartbeatService heartbeats;
-  private final Map<Purpose, List<Member>> wanted = new ConcurrentHashMap<>();
+  private final Map<Purpose, List<Member>> membersByPurpose = new ConcurrentHashMap<>();
 
   @GuardedBy("this")
   private Map<Identity, InetSocketAddress> connected = Map.of();
@@ -115,14 +115,14 @@ final class ControlPort implements Registration {
   }
 
   /// Connects again at once if the connection to a member is down or silent.
-  void expedite(Member member) {
+  void reconnectIfDown(Member member) {
     messenger.isBack(Identity.of(self.cluster(), member));
   }
 
   /// Replaces the members that are needed for one purpose. The change takes effect at the next
   /// [#connect].
-  void want(Purpose purpose, List<Member> members) {
-    if (!members.equals(wanted.put(purpose, members))) {
+  void setNeededMembers(Purpose purpose, List<Member> members) {
+    if (!members.equals(membersByPurpose.put(purpose, members))) {
       changed.signal();
     }
   }
@@ -136,7 +136,7 @@ final class ControlPort implements Registration {
   /// block.
   synchronized void connect() {
     Map<Identity, InetSocketAddress> peers = new HashMap<>();
-    for (Member member : wanted.values().stream().flatMap(List::stream).toList()) {
+    for (Member member : membersByPurpose.values().stream().flatMap(List::stream).toList()) {
       Identity peer = Identity.of(self.cluster(), member);
       InetSocketAddress found = member.addresses().control().resolve();
       // A DNS failure must not close a working connection.

@@ -53,8 +53,8 @@ public final class Enrollment {
   /// comes from the join token, or from the cluster map if the node is already a member and has no
   /// valid token.
   public static Optional<String> masterHost(
-      Path folder, NodeId self, Optional<String> text, Clock clock) {
-    Optional<JoinToken> token = text.map(JoinToken::parse);
+      Path folder, NodeId self, Optional<String> tokenText, Clock clock) {
+    Optional<JoinToken> token = tokenText.map(JoinToken::parse);
     if (!isMember(folder)
         || token.filter(it -> clock.currentMillis() < it.expiresMillis()).isPresent()) {
       return token.map(it -> it.masters().getFirst().address().host());
@@ -98,7 +98,7 @@ public final class Enrollment {
     CertificateAuthorities authorities = CertificateAuthorities.create(cluster, clock);
     Bytes encrypted =
         Bytes.copyOf(ClusterSecrets.encryptedBy(masterKeys).write(authorities.secrets()));
-    keep(
+    saveMemberFiles(
         settings.folder(),
         authorities
             .certifyMaster(Identity.of(cluster, founder), keys.tlsPublic())
@@ -113,16 +113,17 @@ public final class Enrollment {
   /// @param roles the requested roles, or empty for all that the token allows
   /// @throws MillraceException the cluster's rejection; INVALID_ARGUMENT for a malformed token;
   ///   CONFIGURATION for a member of another cluster; UNAVAILABLE if no leader responds
-  public static Joined join(MemberSettings settings, String text, Set<Role> roles, Clock clock) {
-    JoinToken token = JoinToken.parse(text);
+  public static Joined join(
+      MemberSettings settings, String tokenText, Set<Role> roles, Clock clock) {
+    JoinToken token = JoinToken.parse(tokenText);
     Path folder = settings.folder();
     boolean member = isMember(folder);
-    boolean notesToken = MemberFile.FINGERPRINT.isIn(folder);
+    boolean recordsTokenId = MemberFile.FINGERPRINT.isIn(folder);
     if (!member) {
       try (JoinClient joinClient = new JoinClient(settings, keys(folder), token, clock)) {
-        JoinClient.Admitted admitted = joinClient.apply(roles);
-        keep(folder, admitted.certificates(), admitted.map());
-        notesToken = admitted.format() >= FeatureFormat.RELEASE_05;
+        JoinClient.Admitted admitted = joinClient.requestAdmission(roles);
+        saveMemberFiles(folder, admitted.certificates(), admitted.map());
+        recordsTokenId = admitted.format() >= FeatureFormat.RELEASE_05;
       }
     }
     ClusterMapCache known = new ClusterMapCache(folder);
@@ -137,7 +138,7 @@ public final class Enrollment {
     if (member) {
       refuseClone(settings, map, token, clock).ifPresent(warnings::add);
     }
-    if (notesToken) {
+    if (recordsTokenId) {
       MemberFile.TOKEN.writeIfPossible(folder, idOf(token));
     }
     if (member && !token.masters().stream().allMatch(master -> knows(map, master))) {
@@ -173,14 +174,14 @@ public final class Enrollment {
         MemberFile.FINGERPRINT.isIn(folder)
             && MemberFile.FINGERPRINT.read(folder).contradicts(HomeFingerprint.of(folder));
     boolean hadToken = MemberFile.TOKEN.isIn(folder);
-    boolean fresh =
+    boolean isNewValidToken =
         clock.currentMillis() < token.expiresMillis()
             && !(hadToken && MemberFile.TOKEN.read(folder).equals(idOf(token)));
-    boolean followsMasters = fresh && mastersMoved(map, token);
+    boolean followsMasters = isNewValidToken && mastersMoved(map, token);
     String owner =
         "home: it already belongs to node %s, machine '%s' at %s"
             .formatted(own.id().brief(), own.machine(), own.addresses().control());
-    if (renamed || (!followsMasters && (copied || (otherHost && hadToken && fresh)))) {
+    if (renamed || (!followsMasters && (copied || (otherHost && hadToken && isNewValidToken)))) {
       throw new MillraceException(
           ErrorCode.HOME_IN_USE,
           owner
@@ -248,7 +249,7 @@ public final class Enrollment {
     return MemberFile.KEYS.read(folder);
   }
 
-  private static void keep(Path folder, Certificates certificates, SignedMap map) {
+  private static void saveMemberFiles(Path folder, Certificates certificates, SignedMap map) {
     MemberFile.CERTIFICATES.write(folder, certificates);
     if (!MemberFile.START.isIn(folder)) {
       MemberFile.START.write(folder, new NodeStart(1, Entropy.secret(), false));

@@ -40,7 +40,7 @@ final class JoinClient implements AutoCloseable {
 
   /// The request timeout. A HELLO request carries this node's time and may be queued for this long,
   /// so the timeout must be shorter than the clock skew at which a master rejects the node.
-  private static final Duration ASK_WITHIN = Duration.ofSeconds(10);
+  private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(10);
 
   private static final Duration PAUSE = Duration.ofMillis(200);
   private static final Logger LOG = LoggerFactory.getLogger(JoinClient.class);
@@ -53,7 +53,7 @@ final class JoinClient implements AutoCloseable {
   private final Clock clock;
   private final Identity self;
   private final ZmqMessenger messenger;
-  private final Map<Identity, InetSocketAddress> asked = new HashMap<>();
+  private final Map<Identity, InetSocketAddress> contactedMasters = new HashMap<>();
 
   JoinClient(MemberSettings settings, NodeKeys keys, JoinToken token, Clock clock) {
     this.settings = settings;
@@ -72,7 +72,7 @@ final class JoinClient implements AutoCloseable {
   }
 
   /// Asks the masters for admission, and fails as [Enrollment#join] does.
-  Admitted apply(Set<Role> roles) {
+  Admitted requestAdmission(Set<Role> roles) {
     // Try an expired token only once, because masters stop accepting connections from non-members
     // some time after the last token has expired.
     boolean expired = clock.currentMillis() >= token.expiresMillis();
@@ -128,10 +128,10 @@ final class JoinClient implements AutoCloseable {
 
   private UnaryOperator<Message> connect(JoinToken.MasterAddress masterAddress) {
     Identity master = new Identity(token.cluster(), masterAddress.node(), masterAddress.curveKey());
-    asked.put(master, masterAddress.address().resolve());
-    asked.values().removeIf(InetSocketAddress::isUnresolved);
-    messenger.connect(asked);
-    return message -> messenger.call(master, message, ASK_WITHIN);
+    contactedMasters.put(master, masterAddress.address().resolve());
+    contactedMasters.values().removeIf(InetSocketAddress::isUnresolved);
+    messenger.connect(contactedMasters);
+    return message -> messenger.call(master, message, REQUEST_TIMEOUT);
   }
 
   private Admitted applyAt(UnaryOperator<Message> master, Set<Role> roles) {

@@ -72,7 +72,7 @@ public final class MemberProxy implements ClusterView, Peers, AutoCloseable {
   ///
   /// @throws MillraceException PRECONDITION_FAILED if the node isn't a master; KEY_WRONG
   public static MemberProxy ofStoppedMaster(Path folder, Supplier<MasterKeys> keys, Clock clock) {
-    MemberProxy master = new MemberProxy(folder, clock, PeerTrust::ofAnyAge);
+    MemberProxy master = new MemberProxy(folder, clock, PeerTrust::acceptingExpired);
     if (!MemberFile.CERTIFICATES.read(folder).hasSecrets()) {
       throw new MillraceException(
           ErrorCode.PRECONDITION_FAILED,

@@ -83,7 +83,7 @@ public final class Membership implements ClusterView, AutoCloseable {
   private final ClusterMapCache maps;
   private final Wakeup rolesChanged = new Wakeup();
   private final Map<NodeId, Long> lastHeartbeatNanos = new ConcurrentHashMap<>();
-  private final CountDownLatch decided = new CountDownLatch(1);
+  private final CountDownLatch acceptedOrRefused = new CountDownLatch(1);
   private final CompletableFuture<MillraceException> refusal = new CompletableFuture<>();
   private final AtomicReference<Registration> parts = new AtomicReference<>(() -> {});
   private volatile @Nullable Running running;
@@ -123,12 +123,12 @@ public final class Membership implements ClusterView, AutoCloseable {
   /// Binds the control and heartbeat ports, and starts opening sessions. Call it only once.
   ///
   /// @param procedures handles the calls that arrive at the control port
-  /// @param refused called once, on its own thread, if the cluster permanently rejects this node
+  /// @param onRefused called once, on its own thread, if the cluster permanently rejects this node
   /// @throws MillraceException CONFIGURATION if the control port can't be bound
   public void start(
       Procedures procedures,
       NodeStatusSources statusSources,
-      Consumer<MillraceException> refused,
+      Consumer<MillraceException> onRefused,
       Duties duties) {
     Check.that(running == null, "started twice");
     usage = statusSources.usage().get();
@@ -144,7 +144,7 @@ public final class Membership implements ClusterView, AutoCloseable {
     SessionClient sessionClient =
         new SessionClient(settings, credentials, maps, port, measured, this::refuse, clock);
     running = new Running(port, new SessionListener(credentials, maps, port, clock), sessionClient);
-    var _ = refusal.thenAcceptAsync(refused, Thread.ofVirtual().name("millrace-refused")::start);
+    var _ = refusal.thenAcceptAsync(onRefused, Thread.ofVirtual().name("millrace-refused")::start);
     parts.set(
         Registration.of(
             port,
@@ -175,7 +175,7 @@ public final class Membership implements ClusterView, AutoCloseable {
   /// @throws MillraceException the reason why the cluster rejected this node; INTERRUPTED
   public boolean awaitOpen(Duration within) {
     try {
-      boolean open = decided.await(within.toNanos(), TimeUnit.NANOSECONDS);
+      boolean open = acceptedOrRefused.await(within.toNanos(), TimeUnit.NANOSECONDS);
       if (refusal.isDone()) {
         throw refusal.resultNow();
       }
@@ -200,14 +200,14 @@ public final class Membership implements ClusterView, AutoCloseable {
               "node %s: a copy of its home was started at %s and has taken its place: use only that one"
                   .formatted(self().brief(), own.addresses().control())));
     } else if (own.generation() == start.generation() && own.liveness() == Liveness.OPEN) {
-      decided.countDown();
+      acceptedOrRefused.countDown();
     }
   }
 
   private void refuse(MillraceException reason) {
     if (refusal.complete(reason)) {
       LOG.error("event=node-refused reason=\"{}\"", reason.getMessage());
-      decided.countDown();
+      acceptedOrRefused.countDown();
     }
   }
 
@@ -218,7 +218,7 @@ public final class Membership implements ClusterView, AutoCloseable {
       credentials.dropSecrets();
     }
     if (!credentials.certificates().hasSecrets()
-        || (credentials.hasAuthorities() && !credentials.isDue())) {
+        || (credentials.hasAuthorities() && !credentials.needsRenewal())) {
       // A new master keeps polling until its secrets have arrived.
       if (isMaster() || !maps.isMaster(self())) {
         DutyRun.idleUntil(rolesChanged);
@@ -307,7 +307,7 @@ public final class Membership implements ClusterView, AutoCloseable {
   /// Fails with UNAVAILABLE before [#start].
   public void keepConnected(List<Member> members) {
     // A master needs no outgoing connections, because all members connect to it.
-    running().port().want(ControlPort.Purpose.TASKS, isMaster() ? List.of() : members);
+    running().port().setNeededMembers(ControlPort.Purpose.TASKS, isMaster() ? List.of() : members);
   }
 
   /// Lets programs with client keys connect to the control port. Fails with UNAVAILABLE before

@@ -44,7 +44,7 @@ final class NodeCredentials {
   private volatile @Nullable CertificateAuthorities authorities;
 
   @GuardedBy("this")
-  private boolean fingerprinted;
+  private boolean homeFingerprintWritten;
 
   /// Reads the credential files, and records this start on disk.
   NodeCredentials(Path folder, Clock clock) {
@@ -101,7 +101,7 @@ final class NodeCredentials {
 
   /// Whether the certificate needs renewal: half of its lifetime has passed, or the clock was set
   /// back to before its start.
-  boolean isDue() {
+  boolean needsRenewal() {
     X509Certificate certificate = ownKey.newest().certificate();
     Instant now = Instant.ofEpochMilli(clock.currentMillis());
     return now.plus(CertificateAuthority.NODE_LIFETIME.dividedBy(2))
@@ -112,25 +112,25 @@ final class NodeCredentials {
   /// Adopts whatever this node still needs from the WELCOME message with which a master accepts a
   /// session: the cluster's secrets, a renewed certificate, or its generation.
   ///
-  /// @param granted called once with the generation, as soon as the grant is durable
-  synchronized void accept(Hello.Welcome welcome, IntConsumer granted) {
+  /// @param onGranted called once with the generation, as soon as the grant is durable
+  synchronized void accept(Hello.Welcome welcome, IntConsumer onGranted) {
     Certificates given = welcome.certificates();
     if (given.hasSecrets() && !certificates.hasSecrets()) {
       // Save the secrets, because a master must be able to start without the other masters.
       MemberFile.CERTIFICATES.write(folder, given);
       certificates = given;
     }
-    if (authorities == null && isDue()) {
+    if (authorities == null && needsRenewal()) {
       renew(given);
     }
     if (!start.granted()) {
       NodeStart next = new NodeStart(welcome.generation(), start.nonce(), true);
       MemberFile.START.rewrite(folder, next);
-      granted.accept(next.generation());
+      onGranted.accept(next.generation());
       start = next;
     }
-    if (!fingerprinted && welcome.format() >= FeatureFormat.RELEASE_05) {
-      fingerprinted = true;
+    if (!homeFingerprintWritten && welcome.format() >= FeatureFormat.RELEASE_05) {
+      homeFingerprintWritten = true;
       MemberFile.FINGERPRINT.writeIfPossible(folder, HomeFingerprint.of(folder));
     }
   }

@@ -80,7 +80,7 @@ final class SessionClient implements Registration {
   private final ClusterMapCache maps;
   private final ControlPort port;
   private final NodeStatusSources statusSources;
-  private final Consumer<MillraceException> refused;
+  private final Consumer<MillraceException> onRefused;
   private final Clock clock;
   private final PerNodeExecutor handshakes = new PerNodeExecutor("session");
   private final PerNodeExecutor fetches = new PerNodeExecutor("map");
@@ -106,14 +106,14 @@ final class SessionClient implements Registration {
       ClusterMapCache maps,
       ControlPort port,
       NodeStatusSources statusSources,
-      Consumer<MillraceException> refused,
+      Consumer<MillraceException> onRefused,
       Clock clock) {
     this.settings = settings;
     this.credentials = credentials;
     this.maps = maps;
     this.port = port;
     this.statusSources = statusSources;
-    this.refused = refused;
+    this.onRefused = onRefused;
     this.clock = clock.paced();
     this.lastProbeNanos = this.clock.nanoTime();
     this.lastRoundNanos = lastProbeNanos;
@@ -126,11 +126,11 @@ final class SessionClient implements Registration {
     long now = clock.nanoTime();
     ClusterMap map = maps.map();
     List<Member> masters = map.with(Role.MASTER);
-    port.want(ControlPort.Purpose.SESSIONS, masters);
+    port.setNeededMembers(ControlPort.Purpose.SESSIONS, masters);
     port.connect();
     if (now - lastRoundNanos >= ROUND_NANOS) {
       lastRoundNanos = now;
-      round(map, now - lastProbeNanos >= ROUND_NANOS);
+      runRecoveryRound(map, now - lastProbeNanos >= ROUND_NANOS);
     }
     if (maps.isMaster(settings.node()) && !credentials.certificates().hasSecrets()) {
       map.leader().ifPresent(sessions::remove); // a new WELCOME will contain the secrets
@@ -161,22 +161,22 @@ final class SessionClient implements Registration {
   }
 
   @GuardedBy("this")
-  private void round(ClusterMap map, boolean leaderless) {
-    if (leaderless || credentials.isDue()) {
+  private void runRecoveryRound(ClusterMap map, boolean leaderless) {
+    if (leaderless || credentials.needsRenewal()) {
       sessions.clear();
     }
     // A leader before release 0.6 sends no key id, so a task whose keys couldn't be decrypted is
     // the only sign of a key mismatch.
     if (credentials.sessionKeys().takeFailure()) {
-      map.leader().ifPresent(leader -> renewIf(leader, _ -> true));
+      map.leader().ifPresent(leader -> dropSessionIf(leader, _ -> true));
     }
     List<Member> masters = map.with(Role.MASTER);
-    masters.stream().filter(master -> !hasSession(master)).forEach(port::expedite);
+    masters.stream().filter(master -> !hasSession(master)).forEach(port::reconnectIfDown);
     List<Member> others = leaderless ? nextToAsk(map) : List.of();
-    port.want(ControlPort.Purpose.SEARCH, others);
+    port.setNeededMembers(ControlPort.Purpose.SEARCH, others);
     if (leaderless) {
       port.connect();
-      others.forEach(port::expedite);
+      others.forEach(port::reconnectIfDown);
       Stream.concat(masters.stream(), others.stream()).forEach(this::fetchMap);
     }
   }
@@ -245,7 +245,7 @@ final class SessionClient implements Registration {
       // If another master has granted this start in the meantime, this master mistook the HELLO for
       // a second start, and the rejection doesn't count.
       if (e.code().kind() == ErrorCode.Kind.USER && start.equals(credentials.start())) {
-        refused.accept(e);
+        onRefused.accept(e);
       }
       throw e;
     }
@@ -253,20 +253,21 @@ final class SessionClient implements Registration {
 
   /// Handles a probe from a member that claims to be the leader.
   void probed(Member sender, Probe probe) {
-    announced(sender, probe.map());
+    fetchMapIfNewer(sender, probe.map());
     if (maps.map().leader().equals(Optional.of(sender.id()))) {
       lastProbeNanos = clock.nanoTime();
       if (!probe.inSession()) {
         sessions.remove(sender.id());
         port.changed().signal();
       }
-      renewIf(sender.id(), session -> HeartbeatSessionKey.differs(session.keyId(), probe.keyId()));
+      dropSessionIf(
+          sender.id(), session -> HeartbeatSessionKey.differs(session.keyId(), probe.keyId()));
       subscribeIfSilent(sender, probe.publisherPort());
     }
   }
 
   /// Drops a session whose key the master doesn't share. The next step opens a new one.
-  private void renewIf(NodeId master, Predicate<Session> mismatched) {
+  private void dropSessionIf(NodeId master, Predicate<Session> mismatched) {
     Session session = sessions.get(master);
     if (session != null && mismatched.test(session) && sessions.remove(master, session)) {
       LOG.info("event=session-key-mismatch master={}", master);
@@ -284,12 +285,12 @@ final class SessionClient implements Registration {
           publisherPort,
           version -> {
             subscribedNanos.set(clock.nanoTime());
-            announced(leader, version);
+            fetchMapIfNewer(leader, version);
           });
     }
   }
 
-  private void announced(Member by, MapVersion version) {
+  private void fetchMapIfNewer(Member by, MapVersion version) {
     if (version.isAfter(maps.version())) {
       fetchMap(by);
     }
@@ -299,7 +300,7 @@ final class SessionClient implements Registration {
     long now = clock.nanoTime();
     Long last = lastEchoNanos.replace(master.id(), now);
     if (last != null && now - last > ECHO_GAP_NANOS) {
-      port.expedite(master);
+      port.reconnectIfDown(master);
     }
     if (echo.mapEpoch() > maps.map().epoch()) {
       fetchMap(master);

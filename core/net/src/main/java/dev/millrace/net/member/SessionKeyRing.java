@@ -28,11 +28,11 @@ public final class SessionKeyRing {
   @GuardedBy("this")
   private List<Entry> entries = List.of();
 
-  private final AtomicBoolean failed = new AtomicBoolean();
+  private final AtomicBoolean decryptionFailed = new AtomicBoolean();
 
   /// Whether the keys of any task could not be decrypted since the last call.
   boolean takeFailure() {
-    return failed.getAndSet(false);
+    return decryptionFailed.getAndSet(false);
   }
 
   /// Adds the key of a new session.
@@ -70,7 +70,7 @@ public final class SessionKeyRing {
         return TaskKeys.CODEC.read(plain.get());
       }
     }
-    failed.set(true);
+    decryptionFailed.set(true);
     throw new MillraceException(
         ErrorCode.UNAVAILABLE,
         "job %s: its keys are not encrypted for a session of this worker: order the task again"

@@ -137,7 +137,7 @@ public final class SessionListener {
 
   /// Keeps connections to these members, which may not know where this master is.
   public void keepConnectedTo(List<Member> members) {
-    port.want(ControlPort.Purpose.SUMMONS, members);
+    port.setNeededMembers(ControlPort.Purpose.SUMMONS, members);
   }
 
   Optional<Registrar> registrar() {
@@ -174,7 +174,7 @@ public final class SessionListener {
             || start.generation() < map.member(from.node()).orElseThrow().generation()) {
           throw notLeader();
         }
-        yield offer(
+        yield beginHandshake(
             from,
             hello,
             start.generation(),
@@ -202,13 +202,13 @@ public final class SessionListener {
     }
     return hello.claim() instanceof Hello.Join
         ? new Hello.Welcome(certificates, 0, Bytes.EMPTY, leader.format())
-        : offer(from, hello, member.generation(), certificates, leader.format());
+        : beginHandshake(from, hello, member.generation(), certificates, leader.format());
   }
 
   /// Starts a handshake, and returns the WELCOME for it. HELLOs that queued up during a pause are
   /// answered in any order, and the node reads only one of the responses. They all get the same
   /// secret, so it doesn't matter which.
-  private synchronized Hello.Welcome offer(
+  private synchronized Hello.Welcome beginHandshake(
       Identity from, Hello hello, int generation, Certificates certificates, int format) {
     Handshake pending = handshakes.get(from.node());
     Bytes secret =

@@ -40,8 +40,8 @@ final class ClientChannel {
         new MessengerState.Sender(new Identity(cluster, key.id(), key.publicKey()), false, handler);
   }
 
-  private CompletableFuture<Message> sendRequest(Message request, Duration within) {
-    PendingRequest pendingRequest = new PendingRequest(request, state.now() + within.toNanos());
+  private CompletableFuture<Message> sendRequest(Message request, Duration timeout) {
+    PendingRequest pendingRequest = new PendingRequest(request, state.now() + timeout.toNanos());
     boolean queued =
         state.inLoop(() -> {
           channel.sendRequest(pendingRequest);
@@ -58,13 +58,13 @@ final class ClientChannel {
       drop(DropReason.FORGED);
     } else if (envelope.call().isResponse() && !channel.awaits(envelope.call().correlationId())) {
       drop(DropReason.UNASKED);
-    } else if (!channel.receive(sender, allowed(envelope))) {
+    } else if (!channel.receive(sender, refuseUnlessAllowed(envelope))) {
       handler.refused(DropReason.STALE);
     }
     endIfLost();
   }
 
-  private Envelope.Addressed allowed(Envelope.Addressed envelope) {
+  private Envelope.Addressed refuseUnlessAllowed(Envelope.Addressed envelope) {
     if (!(envelope instanceof Envelope.Valid valid)) {
       drop(DropReason.UNREADABLE);
       return envelope;

@@ -15,17 +15,17 @@ enum ControlPortAccess {
   /// Any other key.
   UNWANTED(0);
 
-  private final int connections;
+  private final int maxConnections;
 
-  ControlPortAccess(int connections) {
-    this.connections = connections;
+  ControlPortAccess(int maxConnections) {
+    this.maxConnections = maxConnections;
   }
 
   /// Whether another connection is accepted. Each kind has its own connection limit.
   ///
   /// @param open the number of open connections of this kind
   boolean mayConnect(long open) {
-    return open < connections;
+    return open < maxConnections;
   }
 
   boolean maySubscribe() {

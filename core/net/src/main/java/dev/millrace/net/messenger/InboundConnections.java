@@ -59,7 +59,7 @@ final class InboundConnections {
 
   /// Each member's latest connection. Closed connections stay here, so that older ones can be
   /// recognized by their session number.
-  private final Map<Identity, MessageChannel> last = new HashMap<>();
+  private final Map<Identity, MessageChannel> latestChannels = new HashMap<>();
 
   private volatile @Nullable ClientService clientService;
 
@@ -151,7 +151,7 @@ final class InboundConnections {
     if (!domain.equals(Publisher.DOMAIN)) {
       ReceiveLimiter limiter = limiters.named(domain);
       if (limiter != null && portAccess == ControlPortAccess.MEMBER) {
-        limiter.allow(Long.MAX_VALUE);
+        limiter.setLimit(Long.MAX_VALUE);
       }
       return portAccess.mayConnect(
           connections.values().stream()
@@ -176,12 +176,12 @@ final class InboundConnections {
   }
 
   boolean reaches(Identity peer) {
-    MessageChannel channel = last.get(peer);
+    MessageChannel channel = latestChannels.get(peer);
     return channel != null && !channel.hasEnded();
   }
 
   void sendRequest(Identity peer, PendingRequest pendingRequest) {
-    MessageChannel channel = last.get(peer);
+    MessageChannel channel = latestChannels.get(peer);
     if (channel == null || channel.hasEnded() || !isMember(peer)) {
       pendingRequest.fail("node " + peer.node() + ": not connected");
     } else {
@@ -213,7 +213,7 @@ final class InboundConnections {
     Bytes key = authenticator.key(frames);
     if (key == null) {
       if (frames.size() == 1 && Arrays.equals(frames.getFirst().data(), disconnectMarker)) {
-        leave(route);
+        removeConnection(route);
       } else {
         state.drop(DropReason.UNPROVEN);
       }
@@ -231,9 +231,9 @@ final class InboundConnections {
     }
     Connection connection = connections.get(route);
     if (limiter != null && memberKeys.withKey(key).isPresent()) {
-      limiter.allow(Long.MAX_VALUE); // The peer may have just joined over this connection.
+      limiter.setLimit(Long.MAX_VALUE); // The peer may have just joined over this connection.
     } else if (limiter != null && connection != null && connection.client != null) {
-      limiter.allow(ReceiveLimiter.CLIENT_BYTES);
+      limiter.setLimit(ReceiveLimiter.CLIENT_BYTES);
     }
   }
 
@@ -243,7 +243,7 @@ final class InboundConnections {
     String domain = authenticator.domain(frame);
     Connection connection = connections.get(route);
     if (connection == null || !connection.domain.equals(domain)) {
-      leave(route); // A new connection can take the routing id of an old one.
+      removeConnection(route); // A new connection can take the routing id of an old one.
       connection =
           new Connection(
               key,
@@ -350,14 +350,14 @@ final class InboundConnections {
   /// Handles a message from a process that isn't a member. Only HELLO is allowed. Any other message
   /// gets an error that tells the sender to join.
   private void receiveUnknownPeer(Bytes route, Connection connection, Envelope.Addressed envelope) {
-    if (last.values().remove(connection.channel)) {
+    if (latestChannels.values().remove(connection.channel)) {
       // The peer used to be a member. Requests that were queued for it must no longer reach it.
       end(connection.channel, "it was removed");
       connection.channel.moveTo(frameSender(route));
     }
     if (envelope instanceof Envelope.Valid valid
         && ControlPortAccess.UNKNOWN_PEER.mayRequest(valid.message().type())) {
-      receive(connection.channel, claimed(connection, envelope), envelope);
+      receive(connection.channel, unverifiedSender(connection, envelope), envelope);
     } else {
       refuse(
           connection,
@@ -373,11 +373,12 @@ final class InboundConnections {
     state.drop(DropReason.NO_MEMBER);
     receive(
         connection.channel,
-        claimed(connection, envelope),
+        unverifiedSender(connection, envelope),
         new Envelope.Refused(envelope.sender(), envelope.call(), reason));
   }
 
-  private MessengerState.Sender claimed(Connection connection, Envelope.Addressed envelope) {
+  private MessengerState.Sender unverifiedSender(
+      Connection connection, Envelope.Addressed envelope) {
     return new MessengerState.Sender(
         new Identity(cluster, envelope.sender(), connection.key), false, null);
   }
@@ -386,11 +387,11 @@ final class InboundConnections {
   ///
   /// @return false if this connection is stale
   private boolean takesOver(Bytes route, Connection connection, Identity member, long session) {
-    MessageChannel known = last.get(member);
+    MessageChannel known = latestChannels.get(member);
     if (known == connection.channel) {
       return true;
     } else if (known == null) {
-      last.keySet().removeIf(peer -> !isMember(peer));
+      latestChannels.keySet().removeIf(peer -> !isMember(peer));
     } else if (known.session() > session) {
       return false;
     } else if (known.session() == session) {
@@ -401,7 +402,7 @@ final class InboundConnections {
     } else {
       end(known, "it connected again");
     }
-    last.put(member, connection.channel);
+    latestChannels.put(member, connection.channel);
     return true;
   }
 
@@ -414,7 +415,7 @@ final class InboundConnections {
     };
   }
 
-  private void leave(Bytes route) {
+  private void removeConnection(Bytes route) {
     Connection connection = connections.remove(route);
     if (connection == null) {
       return;

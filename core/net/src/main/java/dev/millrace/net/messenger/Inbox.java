@@ -17,9 +17,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 /// Writing a byte to a pipe wakes the loop. That costs twenty times as much as queuing a task, so
 /// it is done only while the loop is asleep.
 final class Inbox {
-  private static final int TASKS = 4096;
+  private static final int CAPACITY = 4096;
 
-  private final BlockingQueue<Runnable> tasks = new ArrayBlockingQueue<>(TASKS);
+  private final BlockingQueue<Runnable> tasks = new ArrayBlockingQueue<>(CAPACITY);
   private final AtomicBoolean asleep = new AtomicBoolean();
   private final Pipe pipe;
   private volatile boolean closed;
@@ -53,7 +53,7 @@ final class Inbox {
     if (closed) {
       return false;
     }
-    ring();
+    wakeLoop();
     return true;
   }
 
@@ -61,16 +61,16 @@ final class Inbox {
   /// is full.
   void offer(Runnable task) {
     if (tasks.offer(task)) {
-      ring();
+      wakeLoop();
     }
   }
 
   void close() {
     closed = true;
-    ring();
+    wakeLoop();
   }
 
-  private void ring() {
+  private void wakeLoop() {
     if (asleep.compareAndSet(true, false)) {
       try {
         pipe.sink().write(ByteBuffer.allocate(1));
@@ -88,7 +88,7 @@ final class Inbox {
 
   /// Runs the queued tasks. This method and the ones below are confined to the event loop thread.
   void run() {
-    for (int i = 0; i < TASKS; i++) {
+    for (int i = 0; i < CAPACITY; i++) {
       Runnable task = tasks.poll();
       if (task == null) {
         return;

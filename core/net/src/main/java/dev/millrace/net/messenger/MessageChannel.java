@@ -38,12 +38,12 @@ final class MessageChannel {
   private final Queue<PendingRequest> waiting = new ArrayDeque<>();
   private FrameSender frameSender;
   private boolean ended;
-  private boolean heard;
+  private boolean peerHasSpoken;
   private long sentCount;
   private long lastRequest;
   private LongSupplier requestIds = () -> ++lastRequest;
-  private long lastReceived;
-  private int inWork;
+  private long lastReceivedSequence;
+  private int requestsInProgress;
 
   MessageChannel(long session, FrameSender frameSender, MessengerState state) {
     this.session = session;
@@ -82,7 +82,7 @@ final class MessageChannel {
   }
 
   private void sendWaiting() {
-    while (heard && !ended && pending.size() < Messenger.CREDIT && !waiting.isEmpty()) {
+    while (peerHasSpoken && !ended && pending.size() < Messenger.CREDIT && !waiting.isEmpty()) {
       PendingRequest pendingRequest = waiting.remove();
       long remaining = pendingRequest.remainingMillis(state.now());
       if (remaining > 0) {
@@ -95,13 +95,13 @@ final class MessageChannel {
   }
 
   /// Sends a keepalive request, which uses no credit.
-  void askAlive() {
+  void sendKeepalive() {
     send(++lastRequest, 0, 0, Message.of(MessageType.ALIVE, Bytes.EMPTY));
   }
 
   /// Sends the response to a request that was being handled, which frees its credit.
   void respond(Call request, Message response) {
-    inWork--;
+    requestsInProgress--;
     reply(request, response);
   }
 
@@ -124,12 +124,12 @@ final class MessageChannel {
     if (ended || call.session() != session) {
       state.drop(DropReason.STALE);
       return false;
-    } else if (call.sequence() <= lastReceived) {
+    } else if (call.sequence() <= lastReceivedSequence) {
       state.drop(DropReason.REPEATED);
       return false;
     }
-    lastReceived = call.sequence();
-    heard = true;
+    lastReceivedSequence = call.sequence();
+    peerHasSpoken = true;
     if (call.isResponse()) {
       receiveResponse(envelope);
     } else {
@@ -154,13 +154,13 @@ final class MessageChannel {
     switch (envelope) {
       case Envelope.Valid(_, Call call, Message request) when request.type() == MessageType.ALIVE ->
           reply(call, Message.DONE);
-      case Envelope.Valid _ when inWork == Messenger.CREDIT -> {
+      case Envelope.Valid _ when requestsInProgress == Messenger.CREDIT -> {
         state.drop(DropReason.PAST_CREDIT);
         ended = true;
       }
       case Envelope.Valid(_, Call call, Message request) -> {
-        inWork++;
-        state.work(this, from, call, request);
+        requestsInProgress++;
+        state.handleRequest(this, from, call, request);
       }
       case Envelope.Refused(_, Call call, MillraceException reason) ->
           reply(call, Failure.message(reason));

@@ -87,7 +87,7 @@ final class MessengerState {
   }
 
   /// Handles a request on its own thread.
-  void work(MessageChannel channel, Sender from, Call call, Message request) {
+  void handleRequest(MessageChannel channel, Sender from, Call call, Message request) {
     Load load = from.isMember() ? members : from.handler() != null ? clients : others;
     if (load.count == load.limit) {
       channel.respond(call, Failure.message(busy()));

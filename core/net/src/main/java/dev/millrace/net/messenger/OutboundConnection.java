@@ -19,14 +19,14 @@ import zmq.ZMQ;
 /// and session number, because ZeroMQ doesn't retry after a rejection and is slow to notice a
 /// partition. Confined to the event loop thread.
 final class OutboundConnection {
-  private static final int LOST =
+  private static final int LOSS_EVENTS =
       ZMQ.ZMQ_EVENT_CONNECT_RETRIED
           | ZMQ.ZMQ_EVENT_DISCONNECTED
           | ZMQ.ZMQ_EVENT_HANDSHAKE_FAILED_AUTH
           | ZMQ.ZMQ_EVENT_HANDSHAKE_FAILED_PROTOCOL
           | ZMQ.ZMQ_EVENT_HANDSHAKE_FAILED_NO_DETAIL;
 
-  private static final int GREETED = ZMQ.ZMQ_EVENT_HANDSHAKE_PROTOCOL;
+  private static final int HANDSHAKE_EVENT = ZMQ.ZMQ_EVENT_HANDSHAKE_PROTOCOL;
 
   private static final Logger LOG = LoggerFactory.getLogger(OutboundConnection.class);
 
@@ -72,7 +72,8 @@ final class OutboundConnection {
   void beginSession() {
     if (connection != null) {
       Socket socket = connection.socket();
-      speak(socket, connection.channel().end("node " + peer.node() + ": a new session begins"));
+      openChannel(
+          socket, connection.channel().end("node " + peer.node() + ": a new session begins"));
     }
   }
 
@@ -85,8 +86,8 @@ final class OutboundConnection {
   }
 
   /// Reports that the peer has been heard from through another channel.
-  void isBack() {
-    reconnects.isBack(state.now());
+  void notePeerIsBack() {
+    reconnects.heardElsewhere(state.now());
     step();
   }
 
@@ -99,7 +100,7 @@ final class OutboundConnection {
       case CLOSE -> close("no answer");
       case ASK -> {
         if (connection != null) {
-          connection.channel().askAlive();
+          connection.channel().sendKeepalive();
         }
       }
       case NONE -> {}
@@ -109,23 +110,24 @@ final class OutboundConnection {
 
   /// Opens a new connection, which takes over the requests that haven't been sent yet.
   private void connect() {
-    List<PendingRequest> unsent = hangUp("silent for too long");
+    List<PendingRequest> unsent = disconnect("silent for too long");
     Socket socket = sockets.dealer(peer);
     socket.setEventHook(
-        (ZEvent event) -> inbox.offer(() -> changed(socket, event.getEvent())), LOST | GREETED);
+        (ZEvent event) -> inbox.offer(() -> onSocketEvent(socket, event.getEvent())),
+        LOSS_EVENTS | HANDSHAKE_EVENT);
     Sockets.connect(socket, address);
-    speak(socket, unsent);
+    openChannel(socket, unsent);
   }
 
-  private void speak(Socket socket, List<PendingRequest> unsent) {
+  private void openChannel(Socket socket, List<PendingRequest> unsent) {
     MessageChannel channel =
         new MessageChannel(sessions.getAsLong(), frames -> Sockets.send(socket, frames), state);
     connection = new Connection(socket, channel);
-    channel.askAlive();
+    channel.sendKeepalive();
     unsent.forEach(channel::sendRequest);
   }
 
-  private void changed(Socket socket, ZMonitor.Event event) {
+  private void onSocketEvent(Socket socket, ZMonitor.Event event) {
     if (connection == null || !connection.socket().equals(socket)) {
       return;
     }
@@ -141,7 +143,7 @@ final class OutboundConnection {
     close(reason);
   }
 
-  private List<PendingRequest> hangUp(String reason) {
+  private List<PendingRequest> disconnect(String reason) {
     if (connection == null) {
       return List.of();
     }
@@ -157,7 +159,7 @@ final class OutboundConnection {
       isKnownLost = true;
       LOG.info("event=peer-lost node={} address={} reason=\"{}\"", peer.node(), address, reason);
     }
-    hangUp(reason)
+    disconnect(reason)
         .forEach(pendingRequest ->
             pendingRequest.fail("node " + peer.node() + " at " + address + ": " + reason));
   }

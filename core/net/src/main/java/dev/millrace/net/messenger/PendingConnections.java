@@ -33,15 +33,15 @@ final class PendingConnections {
     }
   }
 
-  private final Runnable crowdedOut;
+  private final Runnable onEviction;
 
   /// The connections by their address in the form of ZeroMQ's `Peer-Address`, the oldest first.
   @GuardedBy("this")
   private final SequencedMap<String, Connection> waiting = new LinkedHashMap<>();
 
-  /// @param crowdedOut called for each connection that is evicted
-  PendingConnections(Runnable crowdedOut) {
-    this.crowdedOut = crowdedOut;
+  /// @param onEviction called for each connection that is evicted
+  PendingConnections(Runnable onEviction) {
+    this.onEviction = onEviction;
   }
 
   /// Registers the connection from a `ZMQ_EVENT_ACCEPTED` event.
@@ -60,7 +60,7 @@ final class PendingConnections {
     }
     if (waiting.size() > MAX_PENDING) {
       remove(oldestOfBusiestHost()).ifPresent(Connection::end);
-      crowdedOut.run();
+      onEviction.run();
     }
   }
 

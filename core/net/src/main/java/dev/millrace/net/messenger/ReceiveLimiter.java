@@ -25,21 +25,22 @@ final class ReceiveLimiter implements MsgAllocator {
   private static final int CURVE_BYTES = 33;
 
   /// The memory overhead of a frame's objects, which applies even to an empty frame.
-  private static final int FRAME_BYTES = 128;
+  private static final int FRAME_OVERHEAD_BYTES = 128;
 
-  private final Consumer<ReceiveLimiter> shakesHands;
-  private final Runnable cutOff;
+  private final Consumer<ReceiveLimiter> beforeAuthentication;
+  private final Runnable onLimitExceeded;
   private final AtomicLong heldBytes = new AtomicLong();
   private volatile long limitBytes = PENDING_BYTES;
 
   /// This field is used only by ZeroMQ's thread.
   private long frames;
 
-  /// @param shakesHands called just before ZeroMQ asks whether this connection's key is admitted
-  /// @param cutOff called when the connection is closed for exceeding a limit
-  ReceiveLimiter(Consumer<ReceiveLimiter> shakesHands, Runnable cutOff) {
-    this.shakesHands = shakesHands;
-    this.cutOff = cutOff;
+  /// @param beforeAuthentication called just before ZeroMQ asks whether this connection's key is
+  ///   admitted
+  /// @param onLimitExceeded called when the connection is closed for exceeding a limit
+  ReceiveLimiter(Consumer<ReceiveLimiter> beforeAuthentication, Runnable onLimitExceeded) {
+    this.beforeAuthentication = beforeAuthentication;
+    this.onLimitExceeded = onLimitExceeded;
   }
 
   /// Whether a frame length is valid. JeroMQ's own check lets lengths of 2⁶³ and above pass, and
@@ -50,8 +51,8 @@ final class ReceiveLimiter implements MsgAllocator {
 
   @Override
   public Msg allocate(int bytes) {
-    if (!isFrame(bytes) || heldBytes.addAndGet(FRAME_BYTES + bytes) > limitBytes) {
-      cutOff.run();
+    if (!isFrame(bytes) || heldBytes.addAndGet(FRAME_OVERHEAD_BYTES + bytes) > limitBytes) {
+      onLimitExceeded.run();
       return new Msg(0);
     } else if (++frames != 2) {
       return new Msg(bytes);
@@ -62,18 +63,19 @@ final class ReceiveLimiter implements MsgAllocator {
     return new Msg(bytes) {
       @Override
       public void transfer(ByteBuffer target, int offset, int length) {
-        shakesHands.accept(ReceiveLimiter.this);
+        beforeAuthentication.accept(ReceiveLimiter.this);
         super.transfer(target, offset, length);
       }
     };
   }
 
-  void allow(long bytes) {
+  void setLimit(long bytes) {
     limitBytes = bytes;
   }
 
   /// Releases the bytes of a message that the event loop has consumed.
   void release(List<Msg> message) {
-    message.forEach(frame -> heldBytes.addAndGet(-(FRAME_BYTES + CURVE_BYTES + frame.size())));
+    message.forEach(
+        frame -> heldBytes.addAndGet(-(FRAME_OVERHEAD_BYTES + CURVE_BYTES + frame.size())));
   }
 }

@@ -19,7 +19,7 @@ import zmq.ZMQ;
 /// connection's limiter.
 final class ReceiveLimiters {
   private final SocketBase socket;
-  private final Runnable cutOff;
+  private final Runnable onLimitExceeded;
 
   /// The limiters by name. The references are weak, so that a limiter lives only as long as its
   /// connection holds it.
@@ -28,9 +28,9 @@ final class ReceiveLimiters {
   private long count;
 
   /// Call this constructor before the socket is bound.
-  ReceiveLimiters(Socket socket, Runnable cutOff) {
+  ReceiveLimiters(Socket socket, Runnable onLimitExceeded) {
     this.socket = socket.base();
-    this.cutOff = cutOff;
+    this.onLimitExceeded = onLimitExceeded;
     prepareNext();
   }
 
@@ -38,7 +38,8 @@ final class ReceiveLimiters {
   void prepareNext() {
     String name = String.valueOf(++count);
     socket.setSocketOpt(
-        ZMQ.ZMQ_MSG_ALLOCATOR, new ReceiveLimiter(limiter -> announce(name, limiter), cutOff));
+        ZMQ.ZMQ_MSG_ALLOCATOR,
+        new ReceiveLimiter(limiter -> announce(name, limiter), onLimitExceeded));
   }
 
   private void announce(String name, ReceiveLimiter limiter) {

@@ -35,7 +35,7 @@ final class ReconnectPolicy {
   private static final int GREETING_TRIES = 4;
 
   /// The initial backoff after a failure, which doubles with each further failure.
-  static final long FIRST_WAIT = Duration.ofMillis(100).toNanos();
+  static final long FIRST_BACKOFF_NANOS = Duration.ofMillis(100).toNanos();
 
   /// How many times the delays double: up to 6.4 s for the backoff, and up to 192 s for the
   /// handshake timeout. A handshake costs 45 ms of CPU time, so many simultaneous handshakes take
@@ -104,7 +104,8 @@ final class ReconnectPolicy {
   }
 
   private static State down(long now, int failures) {
-    return new State.Down(now + (FIRST_WAIT << failures), Math.min(failures + 1, DOUBLINGS));
+    return new State.Down(
+        now + (FIRST_BACKOFF_NANOS << failures), Math.min(failures + 1, DOUBLINGS));
   }
 
   /// The time at which the next action is due. Only its difference from other times is meaningful.
@@ -144,7 +145,7 @@ final class ReconnectPolicy {
 
   /// Records that the peer has been heard from through another channel. A connection that is down,
   /// or has been silent for longer than a keepalive takes, is then replaced immediately.
-  void isBack(long now) {
+  void heardElsewhere(long now) {
     boolean stuck =
         switch (state) {
           case State.Down _ -> true;

@@ -91,9 +91,9 @@ final class Sockets {
 
   /// Creates the unbound socket that accepts connections from other nodes.
   ///
-  /// @param unread how many messages a peer may leave unread before sending to it fails
-  Socket router(int unread) {
-    Socket socket = server(SocketType.ROUTER, unread);
+  /// @param maxUnreadMessages how many messages a peer may leave unread before sending to it fails
+  Socket router(int maxUnreadMessages) {
+    Socket socket = server(SocketType.ROUTER, maxUnreadMessages);
     socket.setRouterMandatory(true);
     // Otherwise ZeroMQ never reads, and never frees, a second connection with the same routing id.
     socket.setRouterHandover(true);
@@ -108,9 +108,9 @@ final class Sockets {
     return socket;
   }
 
-  private Socket server(SocketType type, int unread) {
+  private Socket server(SocketType type, int maxUnreadMessages) {
     Socket socket = socket(type);
-    socket.setSndHWM(unread);
+    socket.setSndHWM(maxUnreadMessages);
     socket.setCurveServer(true);
     socket.setBacklog(BACKLOG);
     socket.setTCPKeepAlive(1);

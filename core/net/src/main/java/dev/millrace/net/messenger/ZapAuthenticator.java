@@ -32,17 +32,17 @@ final class ZapAuthenticator {
 
   private final Socket socket;
   private final String secretName;
-  private final BiPredicate<String, Bytes> admits;
+  private final BiPredicate<String, Bytes> isKeyAllowed;
 
   /// Create the authenticator before the socket that it guards, because JeroMQ admits everyone
   /// until it exists.
   ///
-  /// @param admits decides, given the socket's ZAP domain and the peer's key
-  ZapAuthenticator(Sockets sockets, SecureRandom random, BiPredicate<String, Bytes> admits) {
+  /// @param isKeyAllowed decides, given the socket's ZAP domain and the peer's key
+  ZapAuthenticator(Sockets sockets, SecureRandom random, BiPredicate<String, Bytes> isKeyAllowed) {
     byte[] name = new byte[NAME_BYTES];
     random.nextBytes(name);
     this.secretName = Text.hex(name);
-    this.admits = admits;
+    this.isKeyAllowed = isKeyAllowed;
     this.socket = sockets.zap();
     socket.bind(ENDPOINT);
   }
@@ -73,7 +73,7 @@ final class ZapAuthenticator {
         request = Sockets.receive(socket)) {
       Bytes key = Bytes.copyOf(request.getLast().data());
       String domain = new String(request.get(DOMAIN).data(), US_ASCII);
-      boolean admitted = admits.test(domain, key);
+      boolean admitted = isKeyAllowed.test(domain, key);
       Sockets.send(
           socket,
           List.of(

@@ -106,18 +106,19 @@ public final class ZmqMessenger implements Messenger {
   ///
   /// @param peers the peers and their resolved addresses
   public void connect(Map<Identity, InetSocketAddress> peers) {
-    Map<Identity, InetSocketAddress> wanted = Map.copyOf(peers);
+    Map<Identity, InetSocketAddress> addressByPeer = Map.copyOf(peers);
     inbox.put(() -> {
       outboundConnections
           .entrySet()
           .removeIf(entry -> {
-            boolean other = !entry.getValue().address().equals(wanted.get(entry.getKey()));
-            if (other) {
+            boolean obsolete =
+                !entry.getValue().address().equals(addressByPeer.get(entry.getKey()));
+            if (obsolete) {
               entry.getValue().close("not needed any more");
             }
-            return other;
+            return obsolete;
           });
-      wanted.forEach((peer, address) ->
+      addressByPeer.forEach((peer, address) ->
           outboundConnections
               .computeIfAbsent(
                   peer,
@@ -148,7 +149,7 @@ public final class ZmqMessenger implements Messenger {
     inbox.put(() -> {
       OutboundConnection outbound = outboundConnections.get(peer);
       if (outbound != null) {
-        outbound.isBack();
+        outbound.notePeerIsBack();
       }
     });
   }
@@ -228,7 +229,7 @@ public final class ZmqMessenger implements Messenger {
   private void run() {
     while (!inbox.isClosed()) {
       try {
-        turn();
+        runLoopIteration();
       } catch (RuntimeException e) {
         // Keep going, because one malformed message must not silence the node. Every iteration
         // makes progress, so the failure won't repeat forever.
@@ -243,7 +244,7 @@ public final class ZmqMessenger implements Messenger {
     sockets.closeAll();
   }
 
-  private void turn() {
+  private void runLoopIteration() {
     inbox.run();
     boolean idle = inbound == null || inbound.receive(BATCH);
     idle &= subscription == null || subscription.receive(BATCH);

@@ -32,7 +32,7 @@ final class BalancerPermissions {
           case CallCodec.Call.Execution execution ->
               execution.command() instanceof CatalogCommand.Fenced<?> fenced
                   && changesJob(fenced.command());
-          case CallCodec.Call.Read read -> servesJobs(read.query());
+          case CallCodec.Call.Read read -> isNeededForJobs(read.query());
         };
     if (!allowed) {
       throw new MillraceException(
@@ -58,9 +58,9 @@ final class BalancerPermissions {
       case CatalogCommand.ReplaceOutputs replace ->
           replace.files().stream()
               .allMatch(file -> isOutput(replace.bucket(), file.versionId(), file.stored()));
-      case CatalogCommand.ChangeRecords change -> ofJobs(change.changes());
+      case CatalogCommand.ChangeRecords change -> areJobRecords(change.changes());
       case CatalogCommand.WithRecords<?> with ->
-          ofJobs(with.changes()) && changesJob(with.command());
+          areJobRecords(with.changes()) && changesJob(with.command());
       case IfReplaceable<?> guarded -> changesJob(guarded.command());
       case CatalogCommand.IfCurrent<?> condition -> changesJob(condition.command());
       case CatalogCommand.CreateBucket _,
@@ -103,11 +103,11 @@ final class BalancerPermissions {
             .isPresent();
   }
 
-  private static boolean ofJobs(List<RecordChange> changes) {
+  private static boolean areJobRecords(List<RecordChange> changes) {
     return changes.stream().allMatch(change -> change.kind().startsWith(JOB_KINDS));
   }
 
-  private static boolean servesJobs(CatalogQuery<?> query) {
+  private static boolean isNeededForJobs(CatalogQuery<?> query) {
     return switch (query) {
       // The copies of the catalog hold the cluster's secrets.
       case CatalogQuery.GetVersion get -> !get.ref().bucket().equals(BucketName.CATALOG);

@@ -118,7 +118,7 @@ public final class DataPort implements AutoCloseable {
         exchange
             .peerCertificate()
             .map(certificate -> identities.get(certificate).orElseGet(() -> parse(certificate)));
-    NodeId caller = member(peer);
+    NodeId caller = requireMember(peer);
     if (path.startsWith("/api/")) {
       if (!caller.equals(view.self())) {
         procedures.admit(caller, Service.Port.DATA, "api/");
@@ -145,17 +145,17 @@ public final class DataPort implements AutoCloseable {
     return new CallHandler() {
       @Override
       public void admit(String name) {
-        procedures.admit(member(peer), Service.Port.DATA, name);
+        procedures.admit(requireMember(peer), Service.Port.DATA, name);
       }
 
       @Override
       public byte[] answer(String name, byte[] request) {
-        return procedures.handle(member(peer), Service.Port.DATA, name, request);
+        return procedures.handle(requireMember(peer), Service.Port.DATA, name, request);
       }
     };
   }
 
-  private NodeId member(Optional<Identity> peer) {
+  private NodeId requireMember(Optional<Identity> peer) {
     return peer.filter(identity -> identity.isIn(view.map()))
         .orElseThrow(() ->
             new MillraceException(

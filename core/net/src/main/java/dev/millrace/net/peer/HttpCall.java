@@ -49,7 +49,7 @@ final class HttpCall {
         try {
           return exchange(connections, idle);
         } catch (IOException e) {
-          if (!repeatable || idle.hasReceivedBytes() || !left().isPositive()) {
+          if (!repeatable || idle.hasReceivedBytes() || !timeLeft().isPositive()) {
             throw e;
           }
           // The member may have closed the connection while it was idle.
@@ -69,8 +69,8 @@ final class HttpCall {
   }
 
   private HttpConnection connect(ConnectionPool connections) throws IOException {
-    HttpConnection connection = connections.connect(left());
-    try (var _ = connection.limit(left())) {
+    HttpConnection connection = connections.connect(timeLeft());
+    try (var _ = connection.limit(timeLeft())) {
       connection.offerCalls(DataPort.CALLS, HOST);
       return connection;
     } catch (IOException | RuntimeException e) {
@@ -86,7 +86,7 @@ final class HttpCall {
     return connection.receive("POST");
   }
 
-  private Duration left() {
+  private Duration timeLeft() {
     return Duration.ofNanos(Math.max(0, endNanos - Clock.system().nanoTime()));
   }
 
@@ -94,7 +94,7 @@ final class HttpCall {
       throws IOException {
     boolean sentBefore = sent;
     boolean keep = false;
-    ConnectionTimeout limit = connection.limit(left());
+    ConnectionTimeout limit = connection.limit(timeLeft());
     try {
       sent = true;
       HttpReply response =
@@ -116,7 +116,7 @@ final class HttpCall {
       throw failure;
     } finally {
       limit.close();
-      if (keep && !limit.passed()) {
+      if (keep && !limit.expired()) {
         connections.giveBack(connection);
       } else {
         connections.discard(connection);
@@ -130,7 +130,7 @@ final class HttpCall {
       return new MillraceException(
           ErrorCode.INTERRUPTED, what + ": interrupted while waiting for it: try again", cause);
     }
-    String why = left().isPositive() ? cause.getMessage() : "timed out";
+    String why = timeLeft().isPositive() ? cause.getMessage() : "timed out";
     return new MillraceException(
         sent ? ErrorCode.TIMEOUT : ErrorCode.UNAVAILABLE,
         what + ": it is not responding (" + why + "): see 'millrace nodes'",

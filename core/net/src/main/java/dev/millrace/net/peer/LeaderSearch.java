@@ -63,10 +63,10 @@ public final class LeaderSearch {
     long timeoutNanos = FIRST_TIMEOUT.toNanos();
     Map<NodeId, MillraceException> failures = new TreeMap<>();
     Map<NodeId, Long> passedOverUntilNanos = new HashMap<>();
-    boolean inDoubt = false;
+    boolean mayHaveExecuted = false;
     while (clock.nanoTime() - endNanos < 0) {
       ClusterMap map = view.map();
-      Optional<Member> cutOffFrom = cutOffFrom(map);
+      Optional<Member> partitionedLeader = cutOffFrom(map);
       for (NodeId master : inOrder(map)) {
         long startNanos = clock.nanoTime();
         long leftNanos = endNanos - startNanos;
@@ -74,7 +74,7 @@ public final class LeaderSearch {
           break;
         }
         if (startNanos - passedOverUntilNanos.getOrDefault(master, startNanos) < 0
-            || cutOffFrom.filter(leader -> leader.id().equals(master)).isPresent()) {
+            || partitionedLeader.filter(leader -> leader.id().equals(master)).isPresent()) {
           continue;
         }
         try {
@@ -84,10 +84,10 @@ public final class LeaderSearch {
           return response;
         } catch (MillraceException e) {
           if (e.code() == ErrorCode.TIMEOUT) {
-            inDoubt = true;
+            mayHaveExecuted = true;
             timeoutNanos = Math.min(timeoutNanos + clock.nanoTime() - startNanos, within.toNanos());
           } else if (e.code() != ErrorCode.NOT_LEADER && e.code() != ErrorCode.UNAVAILABLE) {
-            throw inDoubt ? stillInDoubt(e) : e;
+            throw mayHaveExecuted ? stillInDoubt(e) : e;
           }
           // Skip an unresponsive master for as long as this attempt took, which gives the others
           // time to elect a leader.
@@ -101,16 +101,16 @@ public final class LeaderSearch {
           failures.merge(master, e, (before, last) -> cutShort ? before : last);
         }
       }
-      if (cutOffFrom.isPresent()) {
+      if (partitionedLeader.isPresent()) {
         throw new MillraceException(
-            inDoubt ? ErrorCode.TIMEOUT : ErrorCode.UNAVAILABLE,
+            mayHaveExecuted ? ErrorCode.TIMEOUT : ErrorCode.UNAVAILABLE,
             "node %s: it can't reach the leading master %s, which other nodes reach: use another gateway, and check the network between these two"
-                .formatted(view.self().brief(), describe(cutOffFrom.get())));
+                .formatted(view.self().brief(), describe(partitionedLeader.get())));
       }
       Waits.pause("cluster", PAUSE);
     }
     throw new MillraceException(
-        inDoubt ? ErrorCode.TIMEOUT : ErrorCode.UNAVAILABLE, explain(failures));
+        mayHaveExecuted ? ErrorCode.TIMEOUT : ErrorCode.UNAVAILABLE, explain(failures));
   }
 
   /// Returns the leader if it is working but this node is partitioned from it. No election will fix
@@ -140,7 +140,7 @@ public final class LeaderSearch {
   private String explain(Map<NodeId, MillraceException> failures) {
     List<Member> masters = view.map().with(Role.MASTER);
     List<String> missing = new ArrayList<>();
-    String said = "cluster: the masters have not elected a leader yet: try again in a moment";
+    String message = "cluster: the masters have not elected a leader yet: try again in a moment";
     for (Member master : masters) {
       MillraceException failure = failures.get(master.id());
       if (failure == null
@@ -148,13 +148,13 @@ public final class LeaderSearch {
           : failure.getCause() instanceof IOException) {
         missing.add(describe(master));
       } else if (failure != null && failure.code() != ErrorCode.NOT_LEADER) {
-        said = String.valueOf(failure.getMessage());
+        message = String.valueOf(failure.getMessage());
       }
     }
     if (2 * missing.size() < masters.size()) {
       return missing.isEmpty()
-          ? said
-          : said + " (this node can't reach " + String.join(", ", missing) + ")";
+          ? message
+          : message + " (this node can't reach " + String.join(", ", missing) + ")";
     }
     return "cluster: no quorum, because too few masters are responding (missing: %s): start them or check the network; if they are permanently lost, see 'millrace masters recover'"
         .formatted(String.join(", ", missing));

@@ -42,8 +42,8 @@ public final class Procedures {
   private record Received(Service service, Handler<Message, Message> handler) {}
 
   private final ClusterView view;
-  private final Map<MessageType, Received> received = new ConcurrentHashMap<>();
-  private final Map<String, Served<?, ?>> served = new ConcurrentHashMap<>();
+  private final Map<MessageType, Received> messageHandlers = new ConcurrentHashMap<>();
+  private final Map<String, Served<?, ?>> procedureHandlers = new ConcurrentHashMap<>();
 
   public Procedures(ClusterView view) {
     this.view = view;
@@ -53,16 +53,19 @@ public final class Procedures {
   /// for its term, and at other times their callers get NOT_LEADER.
   public <Q, A> Registration serve(Procedure<Q, A> procedure, Handler<Q, A> handler) {
     Served<Q, A> entry = new Served<>(procedure, handler);
-    Check.that(served.putIfAbsent(procedure.path(), entry) == null, "%s twice", procedure.path());
-    return () -> served.remove(procedure.path(), entry);
+    Check.that(
+        procedureHandlers.putIfAbsent(procedure.path(), entry) == null,
+        "%s twice",
+        procedure.path());
+    return () -> procedureHandlers.remove(procedure.path(), entry);
   }
 
   /// Registers a handler for a control message type that has its own wire format instead of being a
   /// procedure call. Only callers that may use `service` can send it.
   public Registration serve(MessageType type, Service service, Handler<Message, Message> handler) {
     Received entry = new Received(service, handler);
-    Check.that(received.putIfAbsent(type, entry) == null, "%s twice", type);
-    return () -> received.remove(type, entry);
+    Check.that(messageHandlers.putIfAbsent(type, entry) == null, "%s twice", type);
+    return () -> messageHandlers.remove(type, entry);
   }
 
   /// Dispatches a call that arrived on a port.
@@ -72,7 +75,7 @@ public final class Procedures {
   ///   if this node doesn't currently serve the procedure
   public byte[] handle(NodeId caller, Service.Port port, String path, byte[] request) {
     Service service = admit(caller, port, path);
-    Served<?, ?> entry = served.get(path);
+    Served<?, ?> entry = procedureHandlers.get(path);
     if (entry == null) {
       throw notServed(service.atLeader() ? ErrorCode.NOT_LEADER : ErrorCode.UNAVAILABLE, path);
     }
@@ -83,7 +86,7 @@ public final class Procedures {
   /// control port.
   public Message handle(NodeId caller, Message message) {
     if (message.type() != MessageType.CALL) {
-      Received entry = received.get(message.type());
+      Received entry = messageHandlers.get(message.type());
       if (entry == null) {
         throw notServed(ErrorCode.UNAVAILABLE, message.type().name());
       }

@@ -51,7 +51,7 @@ public final class RemoteCatalog implements Catalog {
   private final ClusterView view;
   private final Peers peers;
   private final Procedure<byte[], byte[]> procedure;
-  private final CallBatches puts;
+  private final CallBatches uploadBatches;
   private final Masters masters;
   private final CommandSender sender;
   private final AtomicLong commandsServed = new AtomicLong();
@@ -60,7 +60,7 @@ public final class RemoteCatalog implements Catalog {
   @GuardedBy("this")
   private long lastReplica;
 
-  private volatile @Nullable CatalogMaster own;
+  private volatile @Nullable CatalogMaster localMaster;
 
   public RemoteCatalog(ClusterView view, Peers peers, IdSource ids) {
     this(view, peers, ids, CALL);
@@ -71,7 +71,7 @@ public final class RemoteCatalog implements Catalog {
     this.procedure = procedure;
     this.view = view;
     this.peers = peers;
-    this.puts = new CallBatches(peers, procedure);
+    this.uploadBatches = new CallBatches(peers, procedure);
     this.masters = new Masters();
     this.sender = new CommandSender(masters, Clock.system(), ids);
   }
@@ -85,22 +85,23 @@ public final class RemoteCatalog implements Catalog {
   /// Exposes this node's master to the other nodes. This node's own calls reach the master
   /// directly, without serialization.
   public Registration serve(CatalogMaster master, Procedures procedures) {
-    own = master;
+    localMaster = master;
     return Registration.of(
-        () -> own = null,
+        () -> localMaster = null,
         procedures.serve(CALL, (_, call) -> handle(master, call, _ -> {})),
-        puts.serve(procedures, call -> handle(master, call, _ -> {})),
+        uploadBatches.serve(procedures, call -> handle(master, call, _ -> {})),
         procedures.serve(
             BALANCER_CALL, (_, call) -> handle(master, call, BalancerPermissions::check)));
   }
 
   /// Handles a remote call. A rejection by the catalog's rules is encoded in the response, whereas
   /// any other failure fails the call itself.
-  private byte[] handle(CatalogMaster master, byte[] bytes, Consumer<CallCodec.Call> rights) {
+  private byte[] handle(
+      CatalogMaster master, byte[] bytes, Consumer<CallCodec.Call> permissionCheck) {
     ReadBarrier barrier = new ReadBarrier();
     CallCodec.Call call = CallCodec.readCall(bytes, barrier);
     try {
-      rights.accept(call);
+      permissionCheck.accept(call);
       return switch (call) {
         case CallCodec.Call.Execution(CommandId id, CatalogCommand<?> command) ->
             execution(master, id, command);
@@ -170,7 +171,7 @@ public final class RemoteCatalog implements Catalog {
 
   private <R> R query(CatalogQuery<R> query, ReadBarrier barrier) {
     try {
-      return Optional.ofNullable(own)
+      return Optional.ofNullable(localMaster)
           .flatMap(master -> master.queryAsFollower(query, barrier))
           .orElseGet(() -> masters.query(query, barrier));
     } finally {
@@ -243,13 +244,13 @@ public final class RemoteCatalog implements Catalog {
     }
 
     private @Nullable CatalogMaster here(NodeId master) {
-      return master.equals(view.self()) ? own : null;
+      return master.equals(view.self()) ? localMaster : null;
     }
 
     private byte[] send(NodeId master, byte[] call, Duration within, boolean batched) {
       try {
         return batched
-            ? puts.call(master, call, within)
+            ? uploadBatches.call(master, call, within)
             : peers.call(master, procedure, call, within);
       } catch (MillraceException e) {
         // This master doesn't understand the call. The cluster only uses formats that all masters

@@ -35,20 +35,20 @@ final class ChunkGuard {
   /// @throws MillraceException UNAUTHENTICATED if the token or the signature is invalid or expired;
   ///   ACCESS_DENIED if the token doesn't permit this request; UNAVAILABLE
   Admitted admit(SignedSummary.OfRequest request, Bytes token, String proof) {
-    ChunkToken said =
-        ChunkToken.decode(token.toArray()).orElseThrow(() -> refused("it can't be read"));
+    ChunkToken decodedToken =
+        ChunkToken.decode(token.toArray()).orElseThrow(() -> invalidTokenError("it can't be read"));
     Grant grant =
-        key(said.keyNumber())
+        key(decodedToken.keyNumber())
             .flatMap(key -> key.verify(token))
-            .orElseThrow(() -> refused("not made by a master for this node"));
+            .orElseThrow(() -> invalidTokenError("not made by a master for this node"));
     if (!request.isProven(grant, proof)) {
-      throw refused("the request is not the one that was proven");
+      throw invalidTokenError("the request is not the one that was proven");
     }
-    if (leaderMillis.getAsLong() >= said.untilMillis()) {
-      throw refused("it has expired");
+    if (leaderMillis.getAsLong() >= decodedToken.untilMillis()) {
+      throw invalidTokenError("it has expired");
     }
-    checkPermitted(request, said.access());
-    return new Admitted(said, grant);
+    checkPermitted(request, decodedToken.access());
+    return new Admitted(decodedToken, grant);
   }
 
   /// Returns the key that verifies tokens. Keys change hourly, and only those of the previous,
@@ -91,7 +91,7 @@ final class ChunkGuard {
     }
   }
 
-  static MillraceException refused(String reason) {
+  static MillraceException invalidTokenError(String reason) {
     return new MillraceException(
         ErrorCode.UNAUTHENTICATED, "token: " + reason + ": ask a master for another one");
   }

@@ -17,6 +17,7 @@ final class ChunkHttp {
   /// The header with the parameters of a request or the outcome in a response, such as
   /// `frames=0,4`. The prefixes below start its values.
   static final String DETAIL = "millrace-detail";
+
   static final String CRC = "millrace-crc";
   static final String NONCE = "millrace-nonce";
 
@@ -63,7 +64,7 @@ final class ChunkHttp {
   private ChunkHttp() {}
 
   /// The error for a body that doesn't match its signed checksum.
-  static MillraceException changed(ChunkId chunk) {
+  static MillraceException alteredInTransitError(ChunkId chunk) {
     return new MillraceException(
         ErrorCode.UNAVAILABLE, "chunk " + chunk + ": it was altered in transit: send it again");
   }

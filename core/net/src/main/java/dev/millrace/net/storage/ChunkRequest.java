@@ -42,7 +42,7 @@ final class ChunkRequest {
 
   /// The pause before retrying after repeated token rejections. After a master key rotation, a node
   /// rejects new tokens until it has received the next cluster map.
-  private static final Duration NEXT_MAP = Duration.ofMillis(200);
+  private static final Duration TOKEN_RETRY_PAUSE = Duration.ofMillis(200);
 
   /// Longer bodies are sent by a second thread. On a saturated link, sending blocks on the socket,
   /// and the node's progress reports must be read in the meantime.
@@ -50,7 +50,7 @@ final class ChunkRequest {
 
   private static final byte[] NOTHING = {};
 
-  private final ChunkConnections to;
+  private final ChunkConnections connections;
   private final ChunkContext context;
   private final Operation operation;
   private final ChunkId id;
@@ -59,21 +59,25 @@ final class ChunkRequest {
   private List<EncryptedChunk> chunks = List.of();
   private @Nullable StreamBody stream;
   private byte[] target = NOTHING;
-  private IntConsumer arrived = _ -> {};
+  private IntConsumer onBytesArrived = _ -> {};
 
   /// Whether an immediate retry can avoid the last failure.
-  private boolean again;
+  private boolean canRetry;
 
-  private boolean late;
+  private boolean timedOut;
   private int refusals;
 
   /// Whether this try has written all of [#chunks].
-  private volatile boolean sent;
+  private volatile boolean bodySent;
 
   ChunkRequest(
-      ChunkConnections to, ChunkContext context, Operation operation, ChunkId id, String detail) {
+      ChunkConnections connections,
+      ChunkContext context,
+      Operation operation,
+      ChunkId id,
+      String detail) {
     context.checkDeadline();
-    this.to = to;
+    this.connections = connections;
     this.context = context;
     this.operation = operation;
     this.id = id;
@@ -84,42 +88,42 @@ final class ChunkRequest {
   void send(byte[] first, List<EncryptedChunk> then) {
     head = first;
     chunks = then;
-    make();
+    executeWithRetries();
   }
 
   /// Sends a stream as soon as the node has accepted it.
   SignedSummary.OfResponse send(StreamBody body) {
     stream = body;
-    return make();
+    return executeWithRetries();
   }
 
   /// Sends the request, and reads the response body into `into`.
   SignedSummary.OfResponse receive(byte[] into) {
     target = into;
-    return make();
+    return executeWithRetries();
   }
 
   /// Like the other `receive`, but reports progress.
   ///
-  /// @param told called with the number of bytes in `into` whenever it grows, before anything is
-  ///   verified
-  SignedSummary.OfResponse receive(byte[] into, IntConsumer told) {
-    arrived = told;
+  /// @param onProgress called with the number of bytes in `into` whenever it grows, before anything
+  ///   is verified
+  SignedSummary.OfResponse receive(byte[] into, IntConsumer onProgress) {
+    onBytesArrived = onProgress;
     return receive(into);
   }
 
-  private SignedSummary.OfResponse make() {
+  private SignedSummary.OfResponse executeWithRetries() {
     for (int tries = 1; ; tries++) {
       if (refusals > 1) {
-        Waits.pause("chunk " + id, NEXT_MAP);
+        Waits.pause("chunk " + id, TOKEN_RETRY_PAUSE);
       }
-      Grant grant = to.grants.grant(to.node, operation, id, context.epoch());
+      Grant grant = connections.grants.grant(connections.node, operation, id, context.epoch());
       context.progress().restart(); // An election is not this node's fault.
       try {
         return exchange(grant, tries == 1);
       } catch (IOException e) {
-        late |= context.left().isZero();
-        if (!again || tries == MAX_TRIES || late || Thread.currentThread().isInterrupted()) {
+        timedOut |= context.timeLeft().isZero();
+        if (!canRetry || tries == MAX_TRIES || timedOut || Thread.currentThread().isInterrupted()) {
           throw noResponseError(e);
         }
       } catch (MillraceException e) {
@@ -131,16 +135,16 @@ final class ChunkRequest {
   }
 
   private SignedSummary.OfResponse exchange(Grant grant, boolean reuse) throws IOException {
-    ConnectionPool pool = to.current();
+    ConnectionPool pool = connections.current();
     HttpConnection idle = reuse ? pool.takeIdle(true) : null;
-    again = idle != null;
-    HttpConnection connection = idle != null ? idle : pool.connect(context.left());
-    ConnectionTimeout limit = connection.limit(context::left);
+    canRetry = idle != null;
+    HttpConnection connection = idle != null ? idle : pool.connect(context.timeLeft());
+    ConnectionTimeout limit = connection.limit(context::timeLeft);
     boolean reusable = false;
     Thread sender = null;
-    sent = chunks.isEmpty();
+    bodySent = chunks.isEmpty();
     try {
-      SignedSummary.OfRequest asked = asked();
+      SignedSummary.OfRequest asked = summarizeRequest();
       writeHead(connection, asked, grant);
       if (asked.bodyBytes() > SHORT_BODY_BYTES) {
         sender = Thread.ofVirtual().name("millrace-body").start(() -> writeChunks(connection));
@@ -152,14 +156,15 @@ final class ChunkRequest {
       reusable = response.keepsConnection() && (stream == null || stream.isSent());
       return told;
     } catch (IOException e) {
-      if (!sent && !again) {
-        refused(); // A node that refuses the token closes the connection without taking the body.
+      if (!bodySent && !canRetry) {
+        onTokenRejected(); // A node that refuses the token closes the connection without taking the
+                           // body.
       }
       throw e;
     } finally {
       limit.close();
-      late = limit.passed();
-      reusable &= !late;
+      timedOut = limit.expired();
+      reusable &= !timedOut;
       if (!reusable) {
         pool.discard(connection);
       }
@@ -175,7 +180,7 @@ final class ChunkRequest {
     }
   }
 
-  private SignedSummary.OfRequest asked() {
+  private SignedSummary.OfRequest summarizeRequest() {
     String method =
         switch (operation) {
           case READ -> "GET";
@@ -184,7 +189,7 @@ final class ChunkRequest {
         };
     int length = head.length + chunks.stream().mapToInt(EncryptedChunk::encryptedBytes).sum();
     return new SignedSummary.OfRequest(
-        method, id, detail, length, ChunkHttp.crc(head, chunks), to.nonces.nextLong());
+        method, id, detail, length, ChunkHttp.crc(head, chunks), connections.nonces.nextLong());
   }
 
   private void writeHead(HttpConnection connection, SignedSummary.OfRequest asked, Grant grant)
@@ -221,10 +226,10 @@ final class ChunkRequest {
         for (int at = 0; at < chunk.encryptedBytes(); at += EncryptedChunk.ENCRYPTED_FRAME_BYTES) {
           int length = Math.min(EncryptedChunk.ENCRYPTED_FRAME_BYTES, chunk.encryptedBytes() - at);
           connection.sendMore(ByteBuffer.wrap(chunk.buffer(), at, length));
-          context.progress().note();
+          context.progress().recordProgress();
         }
       }
-      sent = true;
+      bodySent = true;
     } catch (IOException _) {
       // The connection has closed. Reading from it will either return the node's response or fail
       // too.
@@ -235,8 +240,8 @@ final class ChunkRequest {
       HttpConnection connection, SignedSummary.OfRequest asked, Grant grant) throws IOException {
     while (true) {
       HttpReply response = connection.receive(asked.method());
-      again = false;
-      context.progress().note();
+      canRetry = false;
+      context.progress().recordProgress();
       if (response.status() >= ChunkHttp.OK) {
         return response;
       }
@@ -246,10 +251,10 @@ final class ChunkRequest {
     }
   }
 
-  private void refused() {
-    to.grants.refused(to.node, operation, id, context.epoch());
+  private void onTokenRejected() {
+    connections.grants.refused(connections.node, operation, id, context.epoch());
     refusals++;
-    again = true;
+    canRetry = true;
   }
 
   private SignedSummary.OfResponse verifyResponse(HttpReply response, long nonce, Grant grant)
@@ -258,16 +263,20 @@ final class ChunkRequest {
     int length = 0;
     for (int count; (count = response.body().read(bytes, length, bytes.length - length)) > 0; ) {
       length += count;
-      context.progress().note();
+      context.progress().recordProgress();
       if (!response.failed()) {
-        arrived.accept(length);
+        onBytesArrived.accept(length);
       }
     }
-    String said = response.headers().getOrDefault(ChunkHttp.DETAIL, ChunkHttp.NO_DETAIL);
+    String responseDetail = response.headers().getOrDefault(ChunkHttp.DETAIL, ChunkHttp.NO_DETAIL);
     boolean forwarded = !response.failed() && detail.startsWith(ChunkHttp.FORWARD);
     SignedSummary.OfResponse told =
         new SignedSummary.OfResponse(
-            response.status(), said, length, forwarded ? 0 : Crc.of(bytes, 0, length), nonce);
+            response.status(),
+            responseDetail,
+            length,
+            forwarded ? 0 : Crc.of(bytes, 0, length),
+            nonce);
     boolean proven = told.isProven(grant, response.headers().getOrDefault(ChunkHttp.PROOF, ""));
     if (!response.failed()) {
       if (!proven) {
@@ -277,9 +286,9 @@ final class ChunkRequest {
     }
     MillraceException failure = Failure.read(Arrays.copyOf(bytes, length));
     if (response.status() == ChunkHttp.UNAUTHORIZED) {
-      refused();
+      onTokenRejected();
     } else if (response.status() == ChunkHttp.UPGRADE_REQUIRED) {
-      again = to.changeToTls();
+      canRetry = connections.changeToTls();
     } else if (proven) {
       throw failure;
     }
@@ -287,12 +296,12 @@ final class ChunkRequest {
   }
 
   private MillraceException noResponseError(Exception cause) {
-    String what = "node " + to.node.brief() + " at " + to.address;
+    String what = "node " + connections.node.brief() + " at " + connections.address;
     if (Thread.currentThread().isInterrupted()) {
       return new MillraceException(
           ErrorCode.INTERRUPTED, what + ": interrupted while waiting for it: try again", cause);
     }
-    return late
+    return timedOut
         ? new MillraceException(
             ErrorCode.TIMEOUT, what + ": it did not respond in time: see 'millrace nodes'", cause)
         : new MillraceException(

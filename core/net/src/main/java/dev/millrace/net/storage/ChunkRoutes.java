@@ -70,9 +70,9 @@ public final class ChunkRoutes implements HttpHandler {
   private final TokenKeyCache keyCache;
   private final ChunkGuard guard;
   private final DiskAdmission admission;
-  private final Semaphore places = new Semaphore(MAX_REQUESTS);
+  private final Semaphore requestSlots = new Semaphore(MAX_REQUESTS);
   private final AtomicInteger repairs = new AtomicInteger();
-  private final ReplayFilter seen;
+  private final ReplayFilter replayFilter;
   private final ChunkStreams streams;
 
   /// Creates the buffer pool for all requests to this node, sized to suit the heap.
@@ -100,15 +100,15 @@ public final class ChunkRoutes implements HttpHandler {
     this.admission = admission;
     this.keyCache = new TokenKeyCache(view, peers);
     this.guard = new ChunkGuard(keyCache, view::leaderMillis);
-    this.seen =
+    this.replayFilter =
         new ReplayFilter(
             ReplayFilter.MAX_NONCES, ReplayFilter.MAX_TOKENS, view::leaderMillis, Clock.system());
     this.streams = new ChunkStreams(this.chunks, others, peers, admission);
   }
 
   /// The number of requests in progress, excluding repairs.
-  public int busy() {
-    return Math.max(0, MAX_REQUESTS - places.availablePermits() - repairs.get());
+  public int activeRequestCount() {
+    return Math.max(0, MAX_REQUESTS - requestSlots.availablePermits() - repairs.get());
   }
 
   @Override
@@ -117,13 +117,15 @@ public final class ChunkRoutes implements HttpHandler {
     ChunkToken token = request.admitted.token();
     ReplayFilter.Verdict verdict =
         token.matchesNodeRun(view.generation())
-            ? seen.note(
-                token.untilMillis(), Grants.lifetimeOf(token.access()), request.asked.nonce())
+            ? replayFilter.checkAndRemember(
+                token.untilMillis(),
+                Grants.lifetimeOf(token.access()),
+                request.requestSummary.nonce())
             : ReplayFilter.Verdict.RETIRED; // Another process has seen its nonces.
     if (verdict != ReplayFilter.Verdict.FIRST) {
       request.refuse(
           ChunkHttp.UNAUTHORIZED,
-          ChunkGuard.refused(
+          ChunkGuard.invalidTokenError(
               verdict == ReplayFilter.Verdict.REPEATED
                   ? "this request was made before"
                   : "this node no longer knows which requests were made with it"));
@@ -138,11 +140,11 @@ public final class ChunkRoutes implements HttpHandler {
               "chunks: this node serves them only to members, under TLS: go through a gateway"));
       return;
     }
-    int ofRepair = exchange.header(ChunkHttp.REPAIR).isPresent() ? 1 : 0;
-    repairs.addAndGet(ofRepair);
-    boolean hasPlace = places.tryAcquire();
+    int repairCount = exchange.header(ChunkHttp.REPAIR).isPresent() ? 1 : 0;
+    repairs.addAndGet(repairCount);
+    boolean hasSlot = requestSlots.tryAcquire();
     try {
-      if (!hasPlace) {
+      if (!hasSlot) {
         throw tooBusy();
       }
       request.serve();
@@ -152,19 +154,19 @@ public final class ChunkRoutes implements HttpHandler {
       }
       request.refuse(ErrorStatus.of(e.code()), e);
     } finally {
-      if (hasPlace) {
-        places.release();
+      if (hasSlot) {
+        requestSlots.release();
       }
-      repairs.addAndGet(-ofRepair);
+      repairs.addAndGet(-repairCount);
     }
   }
 
   private Request admit(Exchange exchange) {
     Bytes token;
-    SignedSummary.OfRequest asked;
+    SignedSummary.OfRequest requestSummary;
     try {
       token = Bytes.copyOf(Base64.getUrlDecoder().decode(field(exchange, ChunkHttp.TOKEN)));
-      asked =
+      requestSummary =
           new SignedSummary.OfRequest(
               exchange.method(),
               ChunkId.parse(exchange.path().substring(ChunkHttp.PATH.length())),
@@ -173,17 +175,20 @@ public final class ChunkRoutes implements HttpHandler {
               HexFormat.fromHexDigits(field(exchange, ChunkHttp.CRC)),
               HexFormat.fromHexDigitsToLong(field(exchange, ChunkHttp.NONCE)));
     } catch (IllegalArgumentException _) {
-      throw ChunkGuard.refused("it can't be read");
+      throw ChunkGuard.invalidTokenError("it can't be read");
     }
-    ChunkGuard.Admitted admitted = guard.admit(asked, token, field(exchange, ChunkHttp.PROOF));
+    ChunkGuard.Admitted admitted =
+        guard.admit(requestSummary, token, field(exchange, ChunkHttp.PROOF));
     if (view.map().member(admitted.token().client()).isEmpty()) {
-      throw ChunkGuard.refused("made for a node that is not a member");
+      throw ChunkGuard.invalidTokenError("made for a node that is not a member");
     }
-    return new Request(exchange, asked, admitted);
+    return new Request(exchange, requestSummary, admitted);
   }
 
   private static String field(Exchange exchange, String name) {
-    return exchange.header(name).orElseThrow(() -> ChunkGuard.refused(name + " is missing"));
+    return exchange
+        .header(name)
+        .orElseThrow(() -> ChunkGuard.invalidTokenError(name + " is missing"));
   }
 
   private MillraceException tooBusy() {
@@ -197,16 +202,17 @@ public final class ChunkRoutes implements HttpHandler {
   /// Handles one authorized request.
   private final class Request {
     private final Exchange exchange;
-    private final SignedSummary.OfRequest asked;
+    private final SignedSummary.OfRequest requestSummary;
     private final ChunkGuard.Admitted admitted;
     private final ChunkContext context;
     private final ProgressReports reports;
     private boolean bodyTaken;
     private boolean responded;
 
-    Request(Exchange exchange, SignedSummary.OfRequest asked, ChunkGuard.Admitted admitted) {
+    Request(
+        Exchange exchange, SignedSummary.OfRequest requestSummary, ChunkGuard.Admitted admitted) {
       this.exchange = exchange;
-      this.asked = asked;
+      this.requestSummary = requestSummary;
       this.admitted = admitted;
       this.reports = new ProgressReports(exchange);
       this.context = ChunkContext.of(admitted.token().access().epoch());
@@ -215,25 +221,25 @@ public final class ChunkRoutes implements HttpHandler {
     void serve() {
       switch (admitted.token().access().operation()) {
         case WRITE -> {
-          Matcher batch = BATCH.matcher(asked.detail());
-          if (batch.matches() && asked.bodyBytes() <= ChunkBatch.MAX_BYTES) {
+          Matcher batch = BATCH.matcher(requestSummary.detail());
+          if (batch.matches() && requestSummary.bodyBytes() <= ChunkBatch.MAX_BYTES) {
             putAll(Integer.parseInt(batch.group(1)));
           } else {
-            StreamDetail.parse(asked.detail()).ifPresentOrElse(this::stream, this::put);
+            StreamDetail.parse(requestSummary.detail()).ifPresentOrElse(this::stream, this::put);
           }
         }
         case DELETE -> {
-          try (DiskAdmission.Permit _ = borrow(true, 0)) {
-            chunks.delete(context, asked.chunk());
+          try (DiskAdmission.Permit _ = acquirePermit(true, 0)) {
+            chunks.delete(context, requestSummary.chunk());
           }
-          done();
+          respondOk();
         }
         case READ -> {
-          if (asked.detail().equals(ChunkHttp.NO_DETAIL)) {
+          if (requestSummary.detail().equals(ChunkHttp.NO_DETAIL)) {
             stat();
-          } else if (BATCH_IDS.matcher(asked.detail()).matches()) {
+          } else if (BATCH_IDS.matcher(requestSummary.detail()).matches()) {
             readBatch();
-          } else if (asked.detail().startsWith(ChunkHttp.FORWARD)) {
+          } else if (requestSummary.detail().startsWith(ChunkHttp.FORWARD)) {
             forward();
           } else {
             read();
@@ -243,10 +249,10 @@ public final class ChunkRoutes implements HttpHandler {
     }
 
     private void put() {
-      Matcher detail = PLAIN.matcher(asked.detail());
+      Matcher detail = PLAIN.matcher(requestSummary.detail());
       int plainBytes = detail.matches() ? Integer.parseInt(detail.group(1)) : 0;
       int encryptedBytes = EncryptedChunk.encryptedLength(plainBytes);
-      long recoveryBytes = asked.bodyBytes() - encryptedBytes;
+      long recoveryBytes = requestSummary.bodyBytes() - encryptedBytes;
       if (plainBytes == 0
           || plainBytes > Limits.CHUNK_BYTES
           || recoveryBytes < 0
@@ -254,39 +260,40 @@ public final class ChunkRoutes implements HttpHandler {
         throw failure(
             ErrorCode.INVALID_ARGUMENT, "its lengths do not match: see docs/design/protocol.md");
       }
-      try (DiskAdmission.Permit permit = borrowForPut(EncryptedChunk.frameCount(plainBytes))) {
+      try (DiskAdmission.Permit permit = acquirePutPermit(EncryptedChunk.frameCount(plainBytes))) {
         byte[] buffer = permit.buffer;
         bodyTaken = true;
         Bytes recovery = Bytes.copyOf(reports.body().readNBytes((int) recoveryBytes));
         int count = reports.body().readNBytes(buffer, 0, encryptedBytes);
         EncryptedChunk chunk =
-            new EncryptedChunk(asked.chunk(), plainBytes, recovery, buffer, encryptedBytes);
+            new EncryptedChunk(
+                requestSummary.chunk(), plainBytes, recovery, buffer, encryptedBytes);
         if (count != encryptedBytes
-            || ChunkHttp.crc(chunk.recovery().toArray(), List.of(chunk)) != asked.crc()) {
-          throw ChunkHttp.changed(asked.chunk());
+            || ChunkHttp.crc(chunk.recovery().toArray(), List.of(chunk)) != requestSummary.crc()) {
+          throw ChunkHttp.alteredInTransitError(requestSummary.chunk());
         }
         chunks.put(ChunkContext.of(context.epoch()), chunk);
       } catch (IOException e) {
         throw incomplete(e);
       }
-      done();
+      respondOk();
     }
 
     private void stream(StreamDetail detail) {
       int frames = EncryptedChunk.frameCount(detail.plainBytes());
       ChunkGuard.checkLength(
-          asked.chunk(),
+          requestSummary.chunk(),
           EncryptedChunk.encryptedLength(detail.plainBytes()),
           admitted.token().access());
       Optional<DiskAdmission.Permit> permit =
           detail.early()
-              ? admission.admitEarly(asked.chunk().volume(), frames)
-              : Optional.of(borrowForPut(frames));
+              ? admission.admitEarly(requestSummary.chunk().volume(), frames)
+              : Optional.of(acquirePutPermit(frames));
       boolean stored = false;
       if (permit.isPresent()) {
         try (DiskAdmission.Permit held = permit.get()) {
           bodyTaken = true;
-          stored = streams.receive(asked, admitted, detail, reports, held.buffer);
+          stored = streams.receive(requestSummary, admitted, detail, reports, held.buffer);
         } catch (IOException e) {
           throw incomplete(e);
         }
@@ -298,63 +305,64 @@ public final class ChunkRoutes implements HttpHandler {
     /// because the frames may not have arrived yet. The writer sends that node the CRC in a trailer
     /// instead.
     private void forward() {
-      Matcher detail = FORWARD.matcher(asked.detail());
+      Matcher detail = FORWARD.matcher(requestSummary.detail());
       if (!detail.matches()) {
         throw failure(ErrorCode.INVALID_RANGE, "no such length: ask for that of the chunk");
       }
       int length = EncryptedChunk.encryptedLength(Integer.parseInt(detail.group(1)));
-      try (DiskAdmission.Permit permit = borrow(false, 1)) {
+      try (DiskAdmission.Permit permit = acquirePermit(false, 1)) {
         exchange.respond(
             ChunkHttp.OK,
-            prove(ChunkHttp.OK, ChunkHttp.NO_DETAIL, length, 0),
+            signResponse(ChunkHttp.OK, ChunkHttp.NO_DETAIL, length, 0),
             OptionalLong.of(length),
-            out -> streams.forward(asked.chunk(), length, permit.buffer, out));
+            out -> streams.forward(requestSummary.chunk(), length, permit.buffer, out));
       }
     }
 
     private void putAll(int count) {
-      VolumeId volume = asked.chunk().volume();
+      VolumeId volume = requestSummary.chunk().volume();
       try (DiskAdmission.Permit _ =
           admission
-              .admitBatch(volume, (int) asked.bodyBytes(), reports::goingOn)
+              .admitBatch(volume, (int) requestSummary.bodyBytes(), reports::reportIfDue)
               .orElseThrow(ChunkRoutes.this::tooBusy)) {
         bodyTaken = true;
         Optional<ChunkBatch> batch =
-            ChunkBatch.read(reports.body(), volume, count, asked.bodyBytes())
-                .filter(read -> ChunkHttp.crc(read.table(), read.chunks()) == asked.crc());
+            ChunkBatch.read(reports.body(), volume, count, requestSummary.bodyBytes())
+                .filter(read -> ChunkHttp.crc(read.table(), read.chunks()) == requestSummary.crc());
         if (batch.isEmpty()) {
           exchange.body().transferTo(OutputStream.nullOutputStream());
-          throw ChunkHttp.changed(asked.chunk());
+          throw ChunkHttp.alteredInTransitError(requestSummary.chunk());
         }
         chunks.putAll(ChunkContext.of(context.epoch()), batch.get());
       } catch (IOException e) {
         throw incomplete(e);
       }
-      done();
+      respondOk();
     }
 
     private void read() {
-      Matcher detail = FRAMES.matcher(asked.detail());
+      Matcher detail = FRAMES.matcher(requestSummary.detail());
       int count = detail.matches() ? Integer.parseInt(detail.group(2)) : 0;
       if (count == 0 || count > ChunkHttp.MAX_FRAMES) {
         throw failure(ErrorCode.INVALID_RANGE, "no such frames: ask for frames inside it");
       }
-      try (DiskAdmission.Permit permit = borrow(false, count)) {
+      try (DiskAdmission.Permit permit = acquirePermit(false, count)) {
         byte[] buffer = permit.buffer;
         int length =
-            chunks.read(context, asked.chunk(), Integer.parseInt(detail.group(1)), count, buffer);
+            chunks.read(
+                context, requestSummary.chunk(), Integer.parseInt(detail.group(1)), count, buffer);
         send(ChunkHttp.NO_DETAIL, buffer, length);
       }
     }
 
     private void readBatch() {
-      long volume = asked.chunk().volumeNumber();
+      long volume = requestSummary.chunk().volumeNumber();
       List<ChunkId> ids =
-          Stream.of(asked.detail().substring(ChunkHttp.BATCH.length()).split(","))
+          Stream.of(requestSummary.detail().substring(ChunkHttp.BATCH.length()).split(","))
               .map(local -> new ChunkId(volume, HexFormat.fromHexDigitsToLong(local)))
               .toList();
       try (DiskAdmission.Permit permit =
-          borrow(false, ChunkBatch.MAX_BYTES / EncryptedChunk.ENCRYPTED_FRAME_BYTES)) {
+          acquirePermit(false, ChunkBatch.MAX_BYTES / EncryptedChunk.ENCRYPTED_FRAME_BYTES)) {
         Optional<ChunkBatch> batch = chunks.readBatch(context, ids);
         List<EncryptedChunk> found = batch.map(ChunkBatch::chunks).orElse(List.of());
         ByteBuffer body =
@@ -367,34 +375,34 @@ public final class ChunkRoutes implements HttpHandler {
     private void send(String detail, byte[] buffer, int length) {
       exchange.respond(
           ChunkHttp.OK,
-          prove(ChunkHttp.OK, detail, buffer, length),
+          signResponse(ChunkHttp.OK, detail, buffer, length),
           OptionalLong.of(length),
           out -> out.write(buffer, 0, length));
     }
 
     private void stat() {
-      try (DiskAdmission.Permit _ = borrow(false, 0)) {
+      try (DiskAdmission.Permit _ = acquirePermit(false, 0)) {
         chunks
-            .stat(context, asked.chunk())
+            .stat(context, requestSummary.chunk())
             .ifPresentOrElse(
                 info ->
                     respond(
                         ChunkHttp.OK,
                         ChunkHttp.PLAIN + info.plainBytes(),
                         info.recovery().toArray()),
-                this::done);
+                this::respondOk);
       }
     }
 
-    private DiskAdmission.Permit borrowForPut(int frames) {
+    private DiskAdmission.Permit acquirePutPermit(int frames) {
       return admission
-          .admitPut(asked.chunk().volume(), frames, reports::goingOn)
+          .admitPut(requestSummary.chunk().volume(), frames, reports::reportIfDue)
           .orElseThrow(ChunkRoutes.this::tooBusy);
     }
 
-    private DiskAdmission.Permit borrow(boolean write, int frames) {
+    private DiskAdmission.Permit acquirePermit(boolean write, int frames) {
       return admission
-          .admit(asked.chunk().volume(), write, frames)
+          .admit(requestSummary.chunk().volume(), write, frames)
           .orElseThrow(ChunkRoutes.this::tooBusy);
     }
 
@@ -403,7 +411,7 @@ public final class ChunkRoutes implements HttpHandler {
     void refuse(int status, MillraceException failure) {
       if (!bodyTaken) {
         try {
-          exchange.body().skipNBytes(asked.bodyBytes());
+          exchange.body().skipNBytes(requestSummary.bodyBytes());
         } catch (IOException e) {
           throw incomplete(e);
         }
@@ -411,26 +419,28 @@ public final class ChunkRoutes implements HttpHandler {
       respond(status, ChunkHttp.NO_DETAIL, Failure.message(failure).body().toArray());
     }
 
-    private void done() {
+    private void respondOk() {
       respond(ChunkHttp.OK, ChunkHttp.NO_DETAIL, NOTHING);
     }
 
     private void respond(int status, String detail, byte[] body) {
-      Map<String, String> fields = new HashMap<>(prove(status, detail, body, body.length));
+      Map<String, String> fields = new HashMap<>(signResponse(status, detail, body, body.length));
       if (status == ErrorStatus.of(ErrorCode.BUSY)) {
         fields.put("Retry-After", "1");
       }
       exchange.respond(new Response(status, fields, body));
     }
 
-    private Map<String, String> prove(int status, String detail, byte[] body, int length) {
-      return prove(status, detail, length, Crc.of(body, 0, length));
+    private Map<String, String> signResponse(int status, String detail, byte[] body, int length) {
+      return signResponse(status, detail, length, Crc.of(body, 0, length));
     }
 
-    private Map<String, String> prove(int status, String detail, int length, int crc) {
+    private Map<String, String> signResponse(int status, String detail, int length, int crc) {
       responded = true;
-      SignedSummary told = new SignedSummary.OfResponse(status, detail, length, crc, asked.nonce());
-      return Map.of(ChunkHttp.DETAIL, detail, ChunkHttp.PROOF, told.proof(admitted.grant()));
+      SignedSummary responseSummary =
+          new SignedSummary.OfResponse(status, detail, length, crc, requestSummary.nonce());
+      return Map.of(
+          ChunkHttp.DETAIL, detail, ChunkHttp.PROOF, responseSummary.proof(admitted.grant()));
     }
 
     private MillraceException incomplete(IOException cause) {
@@ -438,7 +448,7 @@ public final class ChunkRoutes implements HttpHandler {
     }
 
     private MillraceException failure(ErrorCode code, String reason) {
-      return new MillraceException(code, "chunk " + asked.chunk() + ": " + reason);
+      return new MillraceException(code, "chunk " + requestSummary.chunk() + ": " + reason);
     }
   }
 

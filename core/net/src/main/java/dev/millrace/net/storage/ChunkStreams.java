@@ -49,7 +49,7 @@ final class ChunkStreams {
   /// own input.
   private static final Duration SOURCE_TIMEOUT = Duration.ofSeconds(3);
 
-  private static final int KEPT_ROWS = 256;
+  private static final int CACHED_VOLUMES = 256;
 
   /// One epoch of a volume, during which its members don't change.
   private record Opening(VolumeId volume, long epoch) {}
@@ -59,7 +59,7 @@ final class ChunkStreams {
   private final Peers peers;
   private final DiskAdmission admission;
   private final Map<ChunkId, IncomingChunk> incomingChunks = new ConcurrentHashMap<>();
-  private final LruMap<Opening, List<NodeId>> members = new LruMap<>(KEPT_ROWS);
+  private final LruMap<Opening, List<NodeId>> members = new LruMap<>(CACHED_VOLUMES);
 
   ChunkStreams(ChunkService chunks, StorageNodes others, Peers peers, DiskAdmission admission) {
     this.chunks = chunks;
@@ -74,37 +74,37 @@ final class ChunkStreams {
   /// @param buffer must be large enough for all the chunk's frames
   /// @return false if the preceding member didn't deliver the chunk, which isn't this node's fault
   boolean receive(
-      SignedSummary.OfRequest asked,
+      SignedSummary.OfRequest request,
       ChunkGuard.Admitted admitted,
       StreamDetail detail,
       ProgressReports reports,
       byte[] buffer)
       throws IOException {
-    ChunkId id = asked.chunk();
+    ChunkId id = request.chunk();
     Access access = admitted.token().access();
     int encryptedBytes = EncryptedChunk.encryptedLength(detail.plainBytes());
     IncomingChunk incoming = new IncomingChunk(buffer);
-    IntConsumer arrived =
+    IntConsumer onBytesArrived =
         bytes -> {
           admission.noteArrival();
-          incoming.grewTo(bytes);
+          incoming.setArrivedBytes(bytes);
         };
     incomingChunks.put(id, incoming);
     try {
       reports.accepted();
       if (detail.source().isEmpty()) {
-        readFrames(reports.body(), buffer, encryptedBytes, arrived);
-      } else if (!new Fetch(id, access.epoch(), detail, buffer, arrived).await(reports)) {
+        readFrames(reports.body(), buffer, encryptedBytes, onBytesArrived);
+      } else if (!new Fetch(id, access.epoch(), detail, buffer, onBytesArrived).await(reports)) {
         return false;
       }
       CRC32C crc = new CRC32C();
       crc.update(buffer, 0, encryptedBytes);
-      Optional<Bytes> recovery = StreamTrailer.read(reports.body(), crc, asked, admitted.grant());
+      Optional<Bytes> recovery = StreamTrailer.read(reports.body(), crc, request, admitted.grant());
       if (recovery.isEmpty() && detail.source().isPresent()) {
         return false;
       }
       if (recovery.isEmpty()) {
-        throw ChunkHttp.changed(id);
+        throw ChunkHttp.alteredInTransitError(id);
       }
       ChunkGuard.checkLength(id, encryptedBytes + recovery.get().length(), access);
       chunks.put(
@@ -117,15 +117,15 @@ final class ChunkStreams {
     }
   }
 
-  private static void readFrames(InputStream body, byte[] buffer, int length, IntConsumer arrived)
-      throws IOException {
+  private static void readFrames(
+      InputStream body, byte[] buffer, int length, IntConsumer onBytesArrived) throws IOException {
     for (int at = 0; at < length; ) {
       int count = body.read(buffer, at, length - at);
       if (count < 0) {
         throw new EOFException("its frames end early: send it again");
       }
       at += count;
-      arrived.accept(at);
+      onBytesArrived.accept(at);
     }
   }
 
@@ -137,15 +137,15 @@ final class ChunkStreams {
     private final Thread thread;
     private volatile boolean delivered;
 
-    Fetch(ChunkId id, long epoch, StreamDetail detail, byte[] buffer, IntConsumer arrived) {
+    Fetch(ChunkId id, long epoch, StreamDetail detail, byte[] buffer, IntConsumer onBytesArrived) {
       Clock clock = Clock.system();
       NodeId source = detail.source().orElseThrow();
       context = new ChunkContext(clock.nanoTime() + clock.stretch(SOURCE_TIMEOUT).toNanos(), epoch);
       Runnable fetch =
           () -> {
             try {
-              member(source, new Opening(id.volume(), epoch))
-                  .fetch(context, id, detail.plainBytes(), buffer, arrived);
+              verifiedSource(source, new Opening(id.volume(), epoch))
+                  .fetch(context, id, detail.plainBytes(), buffer, onBytesArrived);
               delivered = true;
             } catch (MillraceException e) {
               LOG.info(
@@ -163,8 +163,8 @@ final class ChunkStreams {
     boolean await(ProgressReports reports) {
       thread.start();
       try {
-        while (!thread.join(ProgressReports.INTERVAL) && !context.left().isZero()) {
-          reports.goingOn();
+        while (!thread.join(ProgressReports.INTERVAL) && !context.timeLeft().isZero()) {
+          reports.reportIfDue();
         }
       } catch (InterruptedException _) {
         Thread.currentThread().interrupt();
@@ -178,16 +178,16 @@ final class ChunkStreams {
 
   /// Returns the client for the source that the writer named, provided that the leader lists the
   /// source as another member of the volume.
-  private RemoteChunks member(NodeId source, Opening opening) {
+  private RemoteChunks verifiedSource(NodeId source, Opening volumeEpoch) {
     List<NodeId> known =
         members
-            .get(opening)
+            .get(volumeEpoch)
             .orElseGet(() ->
                 peers
-                    .callLeader(VolumeCalls.ROW, opening.volume(), LeaseAndTokenService.TIMEOUT)
+                    .callLeader(VolumeCalls.ROW, volumeEpoch.volume(), LeaseAndTokenService.TIMEOUT)
                     .map(Volume::members)
                     .orElse(List.of()));
-    members.put(opening, known);
+    members.put(volumeEpoch, known);
     if (known.contains(source)
         && !source.equals(chunks.node())
         && others.chunks(source) instanceof RemoteChunks remote) {

@@ -54,7 +54,7 @@ public final class ClusterStorageNodes implements StorageNodes, AutoCloseable {
     this.local = local;
     this.tls = tls;
     this.grants = new LeaderGrants(peers);
-    this.watch = view.onChange(this::closeEnded);
+    this.watch = view.onChange(this::closeStaleConnections);
   }
 
   @Override
@@ -67,7 +67,7 @@ public final class ClusterStorageNodes implements StorageNodes, AutoCloseable {
       return local.orElseThrow();
     }
     return remote.computeIfAbsent(
-        start(node)
+        connectionKey(node)
             .orElseThrow(() ->
                 new MillraceException(
                     ErrorCode.UNAVAILABLE,
@@ -81,7 +81,7 @@ public final class ClusterStorageNodes implements StorageNodes, AutoCloseable {
     return local.isPresent() && node.equals(view.self());
   }
 
-  private Optional<Start> start(NodeId node) {
+  private Optional<Start> connectionKey(NodeId node) {
     return view.map()
         .member(node)
         .filter(member -> member.addresses().dataPort() > 0)
@@ -99,7 +99,7 @@ public final class ClusterStorageNodes implements StorageNodes, AutoCloseable {
   }
 
   @Override
-  public Reachability reach(NodeId node) {
+  public Reachability reachability(NodeId node) {
     if (isLocal(node)) {
       return Reachability.OWN_DISKS;
     }
@@ -142,20 +142,20 @@ public final class ClusterStorageNodes implements StorageNodes, AutoCloseable {
   /// @throws MillraceException UNAVAILABLE if the leader runs an earlier release, which issues only
   ///   long-lived grants
   public List<Grant> visitorGrants(List<ChunkUse> uses) {
-    List<Grant> made = grants.fetch(uses);
+    List<Grant> issued = grants.fetch(uses);
     long latestMillis = view.leaderMillis() + Grants.LIFETIME.toMillis() / 2;
-    if (made.stream()
+    if (issued.stream()
         .map(grant -> ChunkToken.decode(grant.token().toArray()).orElseThrow())
         .anyMatch(token -> token.untilMillis() > latestMillis)) {
       throw new MillraceException(
           ErrorCode.UNAVAILABLE, "leading master: its tokens would outlast the link: upgrade it");
     }
-    return made;
+    return issued;
   }
 
-  private void closeEnded() {
+  private void closeStaleConnections() {
     remote.forEach((start, chunks) -> {
-      if (!start(start.node()).equals(Optional.of(start)) && remote.remove(start, chunks)) {
+      if (!connectionKey(start.node()).equals(Optional.of(start)) && remote.remove(start, chunks)) {
         chunks.close();
       }
     });

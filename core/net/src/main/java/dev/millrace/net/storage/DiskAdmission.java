@@ -69,7 +69,7 @@ public final class DiskAdmission {
   private final Map<DiskId, Semaphore> shares = new ConcurrentHashMap<>();
   private final AtomicInteger waitingPuts = new AtomicInteger();
   private final AtomicInteger earlyCalls = new AtomicInteger();
-  private volatile long arrivedNanos = Clock.system().nanoTime() - RECENT_NANOS;
+  private volatile long lastArrivalNanos = Clock.system().nanoTime() - RECENT_NANOS;
 
   /// @param pool holds the bytes of all calls
   public DiskAdmission(BufferPool pool, Layout layout) {
@@ -89,7 +89,10 @@ public final class DiskAdmission {
     long endNanos = Clock.system().nanoTime() + TIMEOUT.toNanos();
     Size size = Size.of(frames);
     Optional<Registration> share =
-        layout.diskFor(volume, write).map(disk -> take(disk, size)).orElse(Optional.of(() -> {}));
+        layout
+            .diskFor(volume, write)
+            .map(disk -> acquireShare(disk, size))
+            .orElse(Optional.of(() -> {}));
     if (share.isEmpty() || frames == 0) {
       return share.map(taken -> new Permit(NO_BUFFER, taken));
     }
@@ -108,11 +111,11 @@ public final class DiskAdmission {
   /// Admits a put. It keeps waiting as long as other chunks are arriving, because the memory is
   /// then tied up by a saturated network link rather than by a hung disk.
   ///
-  /// @param goingOn called every 1.5 s during such a wait
-  Optional<Permit> admitPut(VolumeId volume, int frames, Runnable goingOn) {
+  /// @param reportProgress called every 1.5 s during such a wait
+  Optional<Permit> admitPut(VolumeId volume, int frames, Runnable reportProgress) {
     Optional<Permit> permit = admit(volume, true, frames);
-    while (permit.isEmpty() && Clock.system().nanoTime() - arrivedNanos < RECENT_NANOS) {
-      goingOn.run();
+    while (permit.isEmpty() && Clock.system().nanoTime() - lastArrivalNanos < RECENT_NANOS) {
+      reportProgress.run();
       waitingPuts.incrementAndGet();
       try {
         permit = admit(volume, true, frames);
@@ -125,7 +128,7 @@ public final class DiskAdmission {
 
   /// Notes that bytes of a stream have arrived.
   void noteArrival() {
-    arrivedNanos = Clock.system().nanoTime();
+    lastArrivalNanos = Clock.system().nanoTime();
   }
 
   /// Admits the put of a chunk that its writer is still receiving. Such a put may take long, so it
@@ -154,8 +157,9 @@ public final class DiskAdmission {
 
   /// Admits the write of a batch. Its chunks have their own buffers, so the permit's buffer only
   /// accounts for their memory.
-  Optional<Permit> admitBatch(VolumeId volume, int sizeBytes, Runnable goingOn) {
-    return admitPut(volume, Math.ceilDiv(sizeBytes, EncryptedChunk.ENCRYPTED_FRAME_BYTES), goingOn);
+  Optional<Permit> admitBatch(VolumeId volume, int sizeBytes, Runnable reportProgress) {
+    return admitPut(
+        volume, Math.ceilDiv(sizeBytes, EncryptedChunk.ENCRYPTED_FRAME_BYTES), reportProgress);
   }
 
   private Semaphore share(DiskId disk) {
@@ -168,7 +172,7 @@ public final class DiskAdmission {
     return Math.max(size.frames(), Math.ceilDiv(shareFrames, MAX_CALLS));
   }
 
-  private Optional<Registration> take(DiskId disk, Size size) {
+  private Optional<Registration> acquireShare(DiskId disk, Size size) {
     Semaphore share = share(disk);
     int weight = weight(size);
     try {

@@ -19,7 +19,7 @@ final class IncomingChunk {
     this.buffer = buffer;
   }
 
-  synchronized void grewTo(int bytes) {
+  synchronized void setArrivedBytes(int bytes) {
     arrivedBytes = bytes;
     notifyAll();
   }

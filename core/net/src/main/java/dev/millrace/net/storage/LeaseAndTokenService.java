@@ -45,7 +45,7 @@ public final class LeaseAndTokenService implements Registration {
   private final Procedures procedures;
   private final Supplier<TokenSecret> secret;
   private final Clock clock;
-  private final List<Registration> served;
+  private final List<Registration> registrations;
 
   /// @param secret called for each use, because a master key rotation changes the secret
   public LeaseAndTokenService(
@@ -62,13 +62,13 @@ public final class LeaseAndTokenService implements Registration {
     this.clock = clock;
     this.procedures = procedures;
     this.secret = secret;
-    this.served =
+    this.registrations =
         List.of(
             procedures.serve(TransferCalls.GRANTS, this::grants),
             procedures.serve(TransferCalls.KEY, this::key),
             procedures.serve(TransferCalls.LEASE, this::lease),
             procedures.serve(TransferCalls.WRITE_FAILED, (_, failure) -> report(failure)),
-            procedures.serve(TransferCalls.SHORTFALL, (_, asked) -> shortfall(asked)),
+            procedures.serve(TransferCalls.SHORTFALL, (_, request) -> shortfall(request)),
             procedures.serve(TransferCalls.ADMIT_POLICY, (_, policy) -> admit(policy)),
             procedures.serve(TransferCalls.DEFAULT_POLICY, (_, _) -> leases.defaultPolicy()));
   }
@@ -129,18 +129,18 @@ public final class LeaseAndTokenService implements Registration {
     }
   }
 
-  private TransferCalls.ShortfallResponse shortfall(TransferCalls.ShortfallRequest asked) {
+  private TransferCalls.ShortfallResponse shortfall(TransferCalls.ShortfallRequest request) {
     LostChunks losses = leases.losses();
     return new TransferCalls.ShortfallResponse(
-        leases.shortfall(asked.policy(), asked.volumes()),
-        losses.among(asked.chunks()),
+        leases.shortfall(request.policy(), request.volumes()),
+        losses.among(request.chunks()),
         // Finding out whether any chunk may be lost examines every volume, so do it only for
         // requests that ask nothing else.
-        !asked.volumes().isEmpty() || !asked.chunks().isEmpty() || losses.possible());
+        !request.volumes().isEmpty() || !request.chunks().isEmpty() || losses.anyMayBeLost());
   }
 
   private Done admit(StoragePolicy policy) {
-    leases.admit(policy);
+    leases.requireSupported(policy);
     return Done.DONE;
   }
 
@@ -154,6 +154,6 @@ public final class LeaseAndTokenService implements Registration {
 
   @Override
   public void close() {
-    served.forEach(Registration::close);
+    registrations.forEach(Registration::close);
   }
 }

@@ -61,8 +61,8 @@ public final class LocalChunks implements ChunkService {
             .admitPut(
                 chunk.id().volume(),
                 EncryptedChunk.frameCount(chunk.plainBytes()),
-                context.progress()::note)
-            .orElseThrow(this::busy);
+                context.progress()::recordProgress)
+            .orElseThrow(this::busyError);
     byte[] buffer = permit.buffer;
     System.arraycopy(chunk.buffer(), 0, buffer, 0, chunk.encryptedBytes());
     EncryptedChunk copy =
@@ -75,15 +75,15 @@ public final class LocalChunks implements ChunkService {
   public void putAll(ChunkContext context, ChunkBatch batch) {
     DiskAdmission.Permit permit =
         admission
-            .admitBatch(batch.volume(), batch.sizeBytes(), context.progress()::note)
-            .orElseThrow(this::busy);
+            .admitBatch(batch.volume(), batch.sizeBytes(), context.progress()::recordProgress)
+            .orElseThrow(this::busyError);
     ChunkBatch copy = batch.copy();
     run(context, permit, () -> disks.putAll(context, copy));
   }
 
   @Override
   public int read(ChunkContext context, ChunkId id, int firstFrame, int frameCount, byte[] target) {
-    DiskAdmission.Permit permit = borrow(id, false, Math.max(1, frameCount));
+    DiskAdmission.Permit permit = acquirePermit(id, false, Math.max(1, frameCount));
     CompletableFuture<Integer> call =
         start(() -> disks.read(context, id, firstFrame, frameCount, permit.buffer));
     try {
@@ -97,16 +97,16 @@ public final class LocalChunks implements ChunkService {
 
   @Override
   public Optional<ChunkInfo> stat(ChunkContext context, ChunkId id) {
-    return call(context, borrow(id, false, 0), () -> disks.stat(context, id));
+    return call(context, acquirePermit(id, false, 0), () -> disks.stat(context, id));
   }
 
   @Override
   public void delete(ChunkContext context, ChunkId id) {
-    run(context, borrow(id, true, 0), () -> disks.delete(context, id));
+    run(context, acquirePermit(id, true, 0), () -> disks.delete(context, id));
   }
 
-  private DiskAdmission.Permit borrow(ChunkId id, boolean write, int frames) {
-    return admission.admit(id.volume(), write, frames).orElseThrow(this::busy);
+  private DiskAdmission.Permit acquirePermit(ChunkId id, boolean write, int frames) {
+    return admission.admit(id.volume(), write, frames).orElseThrow(this::busyError);
   }
 
   private <T> T call(ChunkContext context, DiskAdmission.Permit permit, Supplier<T> work) {
@@ -126,13 +126,13 @@ public final class LocalChunks implements ChunkService {
     try {
       return CompletableFuture.supplyAsync(call, threads);
     } catch (RejectedExecutionException _) {
-      return CompletableFuture.failedFuture(busy());
+      return CompletableFuture.failedFuture(busyError());
     }
   }
 
   private <T> T await(ChunkContext context, Future<T> call) {
     try {
-      return call.get(context.left().toNanos(), TimeUnit.NANOSECONDS);
+      return call.get(context.timeLeft().toNanos(), TimeUnit.NANOSECONDS);
     } catch (ExecutionException e) {
       throw e.getCause() instanceof RuntimeException cause
           ? cause
@@ -145,12 +145,12 @@ public final class LocalChunks implements ChunkService {
     }
   }
 
-  private MillraceException busy() {
+  private MillraceException busyError() {
     return failure(ErrorCode.BUSY, "too many requests wait for its disks: try again");
   }
 
-  private MillraceException failure(ErrorCode code, String rest) {
-    return new MillraceException(code, "node " + node().brief() + ": " + rest);
+  private MillraceException failure(ErrorCode code, String message) {
+    return new MillraceException(code, "node " + node().brief() + ": " + message);
   }
 
   private void run(ChunkContext context, DiskAdmission.Permit permit, Runnable work) {

@@ -17,13 +17,13 @@ final class ProgressReports {
 
   /// Whether the writer asked for reports. A writer of an earlier release would mistake one for the
   /// final response.
-  private final boolean wanted;
+  private final boolean reportsRequested;
 
   private long lastNanos = Clock.system().nanoTime();
 
   ProgressReports(Exchange exchange) {
     this.exchange = exchange;
-    this.wanted = exchange.header(ChunkHttp.PROGRESS).isPresent();
+    this.reportsRequested = exchange.header(ChunkHttp.PROGRESS).isPresent();
   }
 
   /// Tells the writer to send the stream's body.
@@ -32,8 +32,8 @@ final class ProgressReports {
   }
 
   /// Sends a report, unless the last one is recent.
-  void goingOn() {
-    if (wanted && Clock.system().nanoTime() - lastNanos >= INTERVAL.toNanos()) {
+  void reportIfDue() {
+    if (reportsRequested && Clock.system().nanoTime() - lastNanos >= INTERVAL.toNanos()) {
       send("1");
     }
   }
@@ -51,7 +51,7 @@ final class ProgressReports {
       public int read(byte[] target, int offset, int length) throws IOException {
         int count = body.read(target, offset, length);
         if (count > 0) {
-          goingOn();
+          reportIfDue();
         }
         return count;
       }

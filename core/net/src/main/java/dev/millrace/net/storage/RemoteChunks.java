@@ -76,9 +76,9 @@ public final class RemoteChunks implements ChunkService, AutoCloseable {
     context.progress().restart(); // Time spent in the local queue isn't the storage node's fault.
     String detail = new StreamDetail(feed.plainBytes(), !feed.isComplete(), source).text();
     try {
-      SignedSummary.OfResponse told =
+      SignedSummary.OfResponse response =
           request(context, Operation.WRITE, feed.id(), detail).send(body);
-      return told.detail().equals(ChunkHttp.DECLINED)
+      return response.detail().equals(ChunkHttp.DECLINED)
           ? ChunkFeed.Outcome.DECLINED
           : ChunkFeed.Outcome.STORED;
     } catch (MillraceException e) {
@@ -95,9 +95,11 @@ public final class RemoteChunks implements ChunkService, AutoCloseable {
 
   /// Reads all frames of a chunk that may still be arriving at the node, without verifying them.
   ///
-  /// @param arrived called with the number of bytes in `target` whenever it grows
-  void fetch(ChunkContext context, ChunkId id, int plainBytes, byte[] target, IntConsumer arrived) {
-    request(context, Operation.READ, id, ChunkHttp.FORWARD + plainBytes).receive(target, arrived);
+  /// @param onBytesArrived called with the number of bytes in `target` whenever it grows
+  void fetch(
+      ChunkContext context, ChunkId id, int plainBytes, byte[] target, IntConsumer onBytesArrived) {
+    request(context, Operation.READ, id, ChunkHttp.FORWARD + plainBytes)
+        .receive(target, onBytesArrived);
   }
 
   private ChunkRequest request(
@@ -149,14 +151,14 @@ public final class RemoteChunks implements ChunkService, AutoCloseable {
   @Override
   public Optional<ChunkInfo> stat(ChunkContext context, ChunkId id) {
     byte[] recovery = new byte[RecordLayout.MAX_RECOVERY_BYTES];
-    SignedSummary.OfResponse told =
+    SignedSummary.OfResponse response =
         request(context, Operation.READ, id, ChunkHttp.NO_DETAIL).receive(recovery);
-    if (!told.detail().startsWith(ChunkHttp.PLAIN)) {
+    if (!response.detail().startsWith(ChunkHttp.PLAIN)) {
       return Optional.empty();
     }
-    int plainBytes = Integer.parseInt(told.detail().substring(ChunkHttp.PLAIN.length()));
+    int plainBytes = Integer.parseInt(response.detail().substring(ChunkHttp.PLAIN.length()));
     return Optional.of(
-        new ChunkInfo(id, plainBytes, Bytes.copyOf(recovery, 0, (int) told.bodyBytes())));
+        new ChunkInfo(id, plainBytes, Bytes.copyOf(recovery, 0, (int) response.bodyBytes())));
   }
 
   @Override
@@ -168,10 +170,11 @@ public final class RemoteChunks implements ChunkService, AutoCloseable {
     byte[] body = new byte[ChunkBatch.MAX_BYTES];
     ChunkId first = ids.getFirst();
     try {
-      SignedSummary.OfResponse told = request(context, Operation.READ, first, detail).receive(body);
-      int count = Integer.parseInt(told.detail().substring(ChunkHttp.BATCH.length()));
+      SignedSummary.OfResponse response =
+          request(context, Operation.READ, first, detail).receive(body);
+      int count = Integer.parseInt(response.detail().substring(ChunkHttp.BATCH.length()));
       return ChunkBatch.read(
-          new ByteArrayInputStream(body), first.volume(), count, told.bodyBytes());
+          new ByteArrayInputStream(body), first.volume(), count, response.bodyBytes());
     } catch (MillraceException e) {
       if (e.code() != ErrorCode.INVALID_RANGE) {
         throw e;

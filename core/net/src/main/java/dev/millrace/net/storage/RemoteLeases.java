@@ -41,9 +41,9 @@ import org.slf4j.LoggerFactory;
 public final class RemoteLeases implements VolumeLeases {
   private static final Logger LOG = LoggerFactory.getLogger(RemoteLeases.class);
 
-  private static final int KEPT_PER_POLICY = 4;
+  private static final int CACHED_LEASES_PER_POLICY = 4;
   private static final int CHUNKS_PER_CALL = 20_000;
-  private static final Duration KEPT_FOR = Duration.ofSeconds(2);
+  private static final Duration CACHE_LIFETIME = Duration.ofSeconds(2);
 
   /// How long `openShared` keeps sending small chunks to the same volume before it rotates to the
   /// next one.
@@ -86,13 +86,14 @@ public final class RemoteLeases implements VolumeLeases {
   }
 
   private static Slot slot(StoragePolicy policy, long number) {
-    return new Slot(policy, Math.floorMod(number, KEPT_PER_POLICY));
+    return new Slot(policy, Math.floorMod(number, CACHED_LEASES_PER_POLICY));
   }
 
   private Optional<VolumeLease> kept(Slot slot, Set<NodeId> avoid) {
     return Optional.ofNullable(cachedLeases.get(slot))
         .filter(known -> known.mapEpoch() == view.map().epoch())
-        .filter(known -> clock.nanoTime() - known.askedNanos() < clock.stretch(KEPT_FOR).toNanos())
+        .filter(known ->
+            clock.nanoTime() - known.askedNanos() < clock.stretch(CACHE_LIFETIME).toNanos())
         .map(CachedLease::lease)
         .filter(lease -> Collections.disjoint(avoid, lease.volume().members()));
   }
@@ -157,10 +158,10 @@ public final class RemoteLeases implements VolumeLeases {
 
   @Override
   public Optional<Shortfall> shortfall(StoragePolicy policy, Set<VolumeId> volumes) {
-    return missing(policy, volumes, List.of()).shortfall();
+    return askForShortfall(policy, volumes, List.of()).shortfall();
   }
 
-  private TransferCalls.ShortfallResponse missing(
+  private TransferCalls.ShortfallResponse askForShortfall(
       StoragePolicy policy, Set<VolumeId> volumes, List<Extent> chunks) {
     return peers.callLeader(
         TransferCalls.SHORTFALL,
@@ -172,15 +173,15 @@ public final class RemoteLeases implements VolumeLeases {
   public LostChunks losses() {
     return new LostChunks() {
       @Override
-      public boolean possible() {
-        return missing(StoragePolicy.AUTO, Set.of(), List.of()).lossesPossible();
+      public boolean anyMayBeLost() {
+        return askForShortfall(StoragePolicy.AUTO, Set.of(), List.of()).lossesPossible();
       }
 
       @Override
       public Set<ChunkId> among(List<Extent> chunks) {
         return chunks.stream()
             .gather(Gatherers.windowFixed(CHUNKS_PER_CALL))
-            .flatMap(part -> missing(StoragePolicy.AUTO, Set.of(), part).lost().stream())
+            .flatMap(part -> askForShortfall(StoragePolicy.AUTO, Set.of(), part).lost().stream())
             .collect(Collectors.toSet());
       }
     };
@@ -192,7 +193,7 @@ public final class RemoteLeases implements VolumeLeases {
   }
 
   @Override
-  public void admit(StoragePolicy policy) {
+  public void requireSupported(StoragePolicy policy) {
     if (policy instanceof StoragePolicy.Erasure) {
       peers.callLeader(TransferCalls.ADMIT_POLICY, policy, LeaseAndTokenService.TIMEOUT);
     }

@@ -53,22 +53,23 @@ public final class RemoteVolumes implements VolumeService {
 
   @Override
   public Inventory inventory() {
-    return order(VolumeCalls.INVENTORY, Done.DONE, LISTING_TIMEOUT);
+    return fencedCall(VolumeCalls.INVENTORY, Done.DONE, LISTING_TIMEOUT);
   }
 
   @Override
   public void open(VolumeId volume, long epoch) {
-    order(VolumeCalls.OPEN, new ChunkSelection(volume, epoch, ChunkSet.EMPTY), SHORT_TIMEOUT);
+    fencedCall(VolumeCalls.OPEN, new ChunkSelection(volume, epoch, ChunkSet.EMPTY), SHORT_TIMEOUT);
   }
 
   @Override
   public void seal(VolumeId volume, long epoch) {
-    order(VolumeCalls.FENCE, new ChunkSelection(volume, epoch, ChunkSet.EMPTY), LISTING_TIMEOUT);
+    fencedCall(
+        VolumeCalls.FENCE, new ChunkSelection(volume, epoch, ChunkSet.EMPTY), LISTING_TIMEOUT);
   }
 
   @Override
   public ChunkSet pull(VolumeId volume, long epoch, ChunkSet chunks, NodeId from) {
-    return order(
+    return fencedCall(
             VolumeCalls.PULL,
             new VolumeCalls.Pull(new ChunkSelection(volume, epoch, chunks), from),
             LONG_TIMEOUT)
@@ -77,7 +78,7 @@ public final class RemoteVolumes implements VolumeService {
 
   @Override
   public ChunkSet rebuild(VolumeId volume, long epoch, ChunkSet chunks, List<VolumePart> sources) {
-    return order(
+    return fencedCall(
             VolumeCalls.REBUILD,
             new VolumeCalls.Rebuild(new ChunkSelection(volume, epoch, chunks), sources),
             LONG_TIMEOUT)
@@ -92,7 +93,7 @@ public final class RemoteVolumes implements VolumeService {
     ChunkSet held = expected;
     for (int bucket = 0; bucket < ChunkSet.BUCKETS; ) {
       ChunkSet.Difference page =
-          order(
+          fencedCall(
               VolumeCalls.CENSUS,
               new VolumeCalls.Comparison(volume, hashes, bucket),
               LISTING_TIMEOUT);
@@ -104,15 +105,15 @@ public final class RemoteVolumes implements VolumeService {
 
   @Override
   public void free(VolumeId volume, ChunkSet chunks) {
-    order(VolumeCalls.FREE, new ChunkSelection(volume, 0, chunks), LONG_TIMEOUT);
+    fencedCall(VolumeCalls.FREE, new ChunkSelection(volume, 0, chunks), LONG_TIMEOUT);
   }
 
   @Override
   public void drop(VolumeId volume, long epoch) {
-    order(VolumeCalls.DROP, new ChunkSelection(volume, epoch, ChunkSet.EMPTY), LONG_TIMEOUT);
+    fencedCall(VolumeCalls.DROP, new ChunkSelection(volume, epoch, ChunkSet.EMPTY), LONG_TIMEOUT);
   }
 
-  private <B, A> A order(Procedure<Fenced<B>, A> procedure, B body, Duration within) {
+  private <B, A> A fencedCall(Procedure<Fenced<B>, A> procedure, B body, Duration within) {
     return peers.call(
         node, procedure, new Fenced<>(fencingToken, body), Clock.system().stretch(within));
   }

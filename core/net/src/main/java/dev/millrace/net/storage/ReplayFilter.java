@@ -82,7 +82,7 @@ final class ReplayFilter {
   ///
   /// @param untilMillis the token's expiry time
   /// @param lifetime the token's lifetime
-  synchronized Verdict note(long untilMillis, Duration lifetime, long nonce) {
+  synchronized Verdict checkAndRemember(long untilMillis, Duration lifetime, long nonce) {
     long nowMillis = leaderMillis.getAsLong();
     long ageMillis =
         TimeUnit.NANOSECONDS.toMillis(clock.nanoTime() - startNanos) + 1; // Rounded up.

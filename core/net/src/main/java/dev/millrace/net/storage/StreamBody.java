@@ -23,32 +23,34 @@ final class StreamBody {
   private final ChunkFeed feed;
   private final boolean withFrames;
   private final CallProgress progress;
-  private final Runnable accepted;
+  private final Runnable onAccepted;
   private @Nullable Thread thread;
   private volatile boolean sent;
   private volatile boolean stalled;
 
   /// @param withFrames false if the member fetches the frames from another member
-  /// @param accepted called when the member is ready for the chunk
-  StreamBody(ChunkFeed feed, boolean withFrames, CallProgress progress, Runnable accepted) {
+  /// @param onAccepted called when the member is ready for the chunk
+  StreamBody(ChunkFeed feed, boolean withFrames, CallProgress progress, Runnable onAccepted) {
     this.feed = feed;
     this.withFrames = withFrames;
     this.progress = progress;
-    this.accepted = accepted;
+    this.onAccepted = onAccepted;
   }
 
   /// Starts the sending thread, unless it has already started.
-  void begin(HttpConnection connection, SignedSummary.OfRequest asked, Grant grant) {
+  void begin(HttpConnection connection, SignedSummary.OfRequest requestSummary, Grant grant) {
     if (thread == null) {
       thread =
-          Thread.ofVirtual().name("millrace-stream").start(() -> run(connection, asked, grant));
-      accepted.run();
+          Thread.ofVirtual()
+              .name("millrace-stream")
+              .start(() -> run(connection, requestSummary, grant));
+      onAccepted.run();
     }
   }
 
-  private void run(HttpConnection connection, SignedSummary.OfRequest asked, Grant grant) {
+  private void run(HttpConnection connection, SignedSummary.OfRequest requestSummary, Grant grant) {
     try {
-      stalled = !send(connection, asked, grant);
+      stalled = !send(connection, requestSummary, grant);
       if (stalled) {
         connection.close();
       }
@@ -57,7 +59,8 @@ final class StreamBody {
     }
   }
 
-  private boolean send(HttpConnection connection, SignedSummary.OfRequest asked, Grant grant)
+  private boolean send(
+      HttpConnection connection, SignedSummary.OfRequest requestSummary, Grant grant)
       throws IOException {
     CRC32C crc = new CRC32C();
     int frames = EncryptedChunk.frameCount(feed.plainBytes());
@@ -72,7 +75,7 @@ final class StreamBody {
       crc.update(encrypted.duplicate());
       if (withFrames) {
         connection.sendChunk(encrypted);
-        progress.note();
+        progress.recordProgress();
       }
     }
     // With erasure coding, the first shards are complete long before their chunk is. Send padding
@@ -83,7 +86,7 @@ final class StreamBody {
       }
       connection.sendChunk(ByteBuffer.wrap(new byte[] {StreamTrailer.PADDING}));
     }
-    connection.sendChunk(StreamTrailer.write(feed.recovery(), crc, asked, grant));
+    connection.sendChunk(StreamTrailer.write(feed.recovery(), crc, requestSummary, grant));
     sent = true;
     connection.endChunks();
     return true;

@@ -33,20 +33,22 @@ final class StreamTrailer {
   private StreamTrailer() {}
 
   /// @param crc the running checksum, which already covers the frames
-  static ByteBuffer write(Bytes recovery, CRC32C crc, SignedSummary.OfRequest asked, Grant grant) {
+  static ByteBuffer write(
+      Bytes recovery, CRC32C crc, SignedSummary.OfRequest requestSummary, Grant grant) {
     byte[] header = recovery.toArray();
     return ByteBuffer.allocate(1 + Integer.BYTES + header.length + PROOF_BYTES)
         .put(MARK)
         .putInt(header.length)
         .put(header)
-        .put(summary(header, crc, asked).proof(grant).getBytes(US_ASCII))
+        .put(summary(header, crc, requestSummary).proof(grant).getBytes(US_ASCII))
         .flip();
   }
 
   /// Reads the trailer and returns its recovery header, or empty if the trailer or the frames
   /// differ from what the writer sent.
   static Optional<Bytes> read(
-      InputStream body, CRC32C crc, SignedSummary.OfRequest asked, Grant grant) throws IOException {
+      InputStream body, CRC32C crc, SignedSummary.OfRequest requestSummary, Grant grant)
+      throws IOException {
     DataInputStream in = new DataInputStream(body);
     byte mark = in.readByte();
     for (int i = 0; mark == PADDING && i < MAX_PADDING; i++) {
@@ -58,14 +60,20 @@ final class StreamTrailer {
     }
     byte[] header = in.readNBytes(length);
     String proof = new String(in.readNBytes(PROOF_BYTES), US_ASCII);
-    return in.read() < 0 && summary(header, crc, asked).isProven(grant, proof)
+    return in.read() < 0 && summary(header, crc, requestSummary).isProven(grant, proof)
         ? Optional.of(Bytes.copyOf(header))
         : Optional.empty();
   }
 
-  private static SignedSummary summary(byte[] header, CRC32C crc, SignedSummary.OfRequest asked) {
+  private static SignedSummary summary(
+      byte[] header, CRC32C crc, SignedSummary.OfRequest requestSummary) {
     crc.update(header);
     return new SignedSummary.OfRequest(
-        "END", asked.chunk(), asked.detail(), header.length, (int) crc.getValue(), asked.nonce());
+        "END",
+        requestSummary.chunk(),
+        requestSummary.detail(),
+        header.length,
+        (int) crc.getValue(),
+        requestSummary.nonce());
   }
 }

@@ -24,27 +24,27 @@ public record TokenKey(Bytes value) {
   /// Signs a token by appending its HMAC. Returns a grant, which is the signed token together with
   /// the proof key that its holder uses to sign requests.
   Grant grant(ChunkToken token) {
-    byte[] said = token.encode();
-    byte[] proven = Arrays.copyOf(said, ChunkToken.ENCODED_BYTES + Hmac.BYTES);
-    System.arraycopy(Hmac.of(value, said), 0, proven, said.length, Hmac.BYTES);
-    return granted(proven);
+    byte[] payload = token.encode();
+    byte[] signedToken = Arrays.copyOf(payload, ChunkToken.ENCODED_BYTES + Hmac.BYTES);
+    System.arraycopy(Hmac.of(value, payload), 0, signedToken, payload.length, Hmac.BYTES);
+    return granted(signedToken);
   }
 
   /// Verifies a token that a caller has presented, and reconstructs its grant. Returns empty if the
   /// token wasn't signed with this key.
   Optional<Grant> verify(Bytes token) {
-    byte[] proven = token.toArray();
-    if (proven.length != ChunkToken.ENCODED_BYTES + Hmac.BYTES) {
+    byte[] signedToken = token.toArray();
+    if (signedToken.length != ChunkToken.ENCODED_BYTES + Hmac.BYTES) {
       return Optional.empty();
     }
-    byte[] said = Arrays.copyOf(proven, ChunkToken.ENCODED_BYTES);
-    byte[] mac = Arrays.copyOfRange(proven, ChunkToken.ENCODED_BYTES, proven.length);
-    return MessageDigest.isEqual(Hmac.of(value, said), mac)
-        ? Optional.of(granted(proven))
+    byte[] payload = Arrays.copyOf(signedToken, ChunkToken.ENCODED_BYTES);
+    byte[] mac = Arrays.copyOfRange(signedToken, ChunkToken.ENCODED_BYTES, signedToken.length);
+    return MessageDigest.isEqual(Hmac.of(value, payload), mac)
+        ? Optional.of(granted(signedToken))
         : Optional.empty();
   }
 
-  private Grant granted(byte[] proven) {
-    return new Grant(Bytes.copyOf(proven), Bytes.copyOf(Hmac.of(value, proven, PROOF)));
+  private Grant granted(byte[] signedToken) {
+    return new Grant(Bytes.copyOf(signedToken), Bytes.copyOf(Hmac.of(value, signedToken, PROOF)));
   }
 }

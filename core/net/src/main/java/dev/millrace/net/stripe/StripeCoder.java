@@ -97,15 +97,15 @@ public final class StripeCoder {
   /// Restores `length` bytes of one shard from the same byte range of k other shards.
   ///
   /// @param sources the index in the stripe of each of `inputs`
-  /// @param wanted the index of the shard to restore
+  /// @param targetIndex the index of the shard to restore
   public static void restore(
       StoragePolicy.Erasure policy,
       int[] sources,
       byte[][] inputs,
-      int wanted,
+      int targetIndex,
       byte[] output,
       int length) {
-    code(policy).restore(sources, inputs, wanted, output, length);
+    code(policy).restore(sources, inputs, targetIndex, output, length);
   }
 
   /// Reconstructs a chunk from k different shards. Returns empty if the result doesn't match the

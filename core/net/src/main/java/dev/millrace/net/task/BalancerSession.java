@@ -38,8 +38,8 @@ final class BalancerSession {
   private final Deque<WorkerDirective> waiting = new ArrayDeque<>();
   private final List<WorkerDirective> unacknowledged = new ArrayList<>();
   private long session;
-  private long process;
-  private long heard;
+  private long hostProcessId;
+  private long receivedEventCount;
   private long batch;
 
   BalancerSession(long epoch, long session) {
@@ -55,12 +55,18 @@ final class BalancerSession {
 
   /// Whether the host has responded in this session.
   boolean isOpen() {
-    return process != 0;
+    return hostProcessId != 0;
   }
 
   WorkerRequest poll() {
     return new WorkerRequest(
-        epoch, session, process, heard, 0, isOpen() ? WorkerRequest.POLL_MILLIS : 0, List.of());
+        epoch,
+        session,
+        hostProcessId,
+        receivedEventCount,
+        0,
+        isOpen() ? WorkerRequest.POLL_MILLIS : 0,
+        List.of());
   }
 
   boolean hasBatch() {
@@ -82,7 +88,8 @@ final class BalancerSession {
       unacknowledged.add(waiting.removeFirst());
     }
     int waitMillis = job != null && waiting.isEmpty() ? LINGER_MILLIS : 0;
-    return new WorkerRequest(epoch, session, process, heard, ++batch, waitMillis, unacknowledged);
+    return new WorkerRequest(
+        epoch, session, hostProcessId, receivedEventCount, ++batch, waitMillis, unacknowledged);
   }
 
   private static int entries(InputPart part) {
@@ -106,25 +113,26 @@ final class BalancerSession {
   /// @return the events in it that are new
   /// @throws MillraceException BAD_INPUT if the response is inconsistent with the session
   List<WorkerEvent> onResponse(WorkerStatus status) {
-    if (status.skipped() > heard
+    if (status.skipped() > receivedEventCount
         || status.taken() > batch
-        || (isOpen() && status.process() != process)) {
+        || (isOpen() && status.process() != hostProcessId)) {
       throw new MillraceException(
           ErrorCode.BAD_INPUT,
           "answer: it does not continue its session: see docs/design/protocol.md");
     }
-    process = status.process();
+    hostProcessId = status.process();
     if (status.taken() == batch) {
       unacknowledged.clear();
     }
-    List<WorkerEvent> fresh = status.events().stream().skip(heard - status.skipped()).toList();
-    heard += fresh.size();
+    List<WorkerEvent> fresh =
+        status.events().stream().skip(receivedEventCount - status.skipped()).toList();
+    receivedEventCount += fresh.size();
     return fresh;
   }
 
   /// Whether no event newer than this response has been received.
   boolean isLatest(WorkerStatus status) {
-    return status.skipped() + status.events().size() == heard;
+    return status.skipped() + status.events().size() == receivedEventCount;
   }
 
   /// Starts a new session. Unacknowledged task orders are dropped. The other directives are
@@ -134,7 +142,7 @@ final class BalancerSession {
     unacknowledged.clear();
     waiting.removeIf(directive -> directive instanceof WorkerDirective.Start);
     session = nextSession;
-    process = 0;
-    heard = 0;
+    hostProcessId = 0;
+    receivedEventCount = 0;
   }
 }

@@ -67,7 +67,7 @@ final class HostConnection implements Registration {
   private final BlockingSession blockingSession;
   private final RemoteHost host;
   private final Semaphore verifications = new Semaphore(VERIFICATIONS);
-  private final CountDownLatch known = new CountDownLatch(1);
+  private final CountDownLatch workersKnown = new CountDownLatch(1);
 
   private volatile Member member;
 
@@ -88,13 +88,13 @@ final class HostConnection implements Registration {
     member = latest;
     host.follow(latest);
     if (latest.liveness() != Liveness.OPEN) {
-      known.countDown();
+      workersKnown.countDown();
     }
   }
 
   /// Waits until the host has reported its workers, or has turned out to be unresponsive.
   void awaitKnown(long nanos) throws InterruptedException {
-    var _ = known.await(nanos, TimeUnit.NANOSECONDS);
+    var _ = workersKnown.await(nanos, TimeUnit.NANOSECONDS);
   }
 
   private static Thread start(Waits.Wait work) {
@@ -107,11 +107,11 @@ final class HostConnection implements Registration {
     Optional<WorkerRequest> next() throws InterruptedException;
   }
 
-  private void repeat(Requests requests, Consumer<WorkerRequest> carry)
+  private void repeat(Requests requests, Consumer<WorkerRequest> sender)
       throws InterruptedException {
     for (var request = requests.next(); request.isPresent(); request = requests.next()) {
       try {
-        carry.accept(request.get());
+        sender.accept(request.get());
       } catch (RuntimeException e) {
         restartAfterBug(e);
         Waits.pause("link to a worker", POLL_WITHIN);
@@ -129,10 +129,10 @@ final class HostConnection implements Registration {
   private void poll(WorkerRequest request) {
     try {
       if (!exchange(request, POLL_WITHIN).more()) {
-        known.countDown();
+        workersKnown.countDown();
       }
     } catch (MillraceException e) {
-      known.countDown();
+      workersKnown.countDown();
       failed(request, e);
     }
   }
@@ -244,6 +244,6 @@ final class HostConnection implements Registration {
   public void close() {
 
     host.detach();
-    known.countDown();
+    workersKnown.countDown();
   }
 }

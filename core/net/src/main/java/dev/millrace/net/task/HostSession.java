@@ -35,15 +35,15 @@ final class HostSession {
 
   private final long epoch;
   private final long number;
-  private final Deque<WorkerEvent> unheard = new ArrayDeque<>();
+  private final Deque<WorkerEvent> unacknowledgedEvents = new ArrayDeque<>();
   private final Map<NodeId, WorkerOffer> offers = new HashMap<>();
 
   /// The attempts whose completion the balancer is waiting for, mapped to their workers.
   private final Map<AttemptId, NodeId> inFlight = new HashMap<>();
 
-  private long heard;
+  private long acknowledgedCount;
   private long sent;
-  private long taken;
+  private long lastExecutedBatch;
 
   HostSession(long epoch, long number) {
     this.epoch = epoch;
@@ -56,7 +56,7 @@ final class HostSession {
 
   /// Compares the session of a request with this one. The result is negative for an earlier
   /// session, and positive for a later one.
-  int place(WorkerRequest request) {
+  int compareSession(WorkerRequest request) {
     return request.epoch() == epoch
         ? Long.compare(request.session(), number)
         : Long.compare(request.epoch(), epoch);
@@ -66,11 +66,11 @@ final class HostSession {
   ///
   /// @return whether the request contains a batch that hasn't been executed yet
   boolean acknowledge(WorkerRequest request) {
-    for (; heard < Math.min(request.heard(), sent); heard++) {
-      unheard.removeFirst();
+    for (; acknowledgedCount < Math.min(request.heard(), sent); acknowledgedCount++) {
+      unacknowledgedEvents.removeFirst();
     }
-    boolean fresh = request.batch() > taken;
-    taken = Math.max(taken, request.batch());
+    boolean fresh = request.batch() > lastExecutedBatch;
+    lastExecutedBatch = Math.max(lastExecutedBatch, request.batch());
     return fresh;
   }
 
@@ -87,12 +87,12 @@ final class HostSession {
           .forEach(held -> hold(offer.node(), held));
     }
     if (!offer.equals(before)) {
-      unheard.add(new WorkerEvent.Offered(offer));
+      unacknowledgedEvents.add(new WorkerEvent.Offered(offer));
     }
   }
 
   private void hold(NodeId worker, HeldAttempt held) {
-    unheard.add(new WorkerEvent.Held(worker, held));
+    unacknowledgedEvents.add(new WorkerEvent.Held(worker, held));
     if (held.result().isEmpty()) {
       inFlight.put(held.attempt(), worker);
     }
@@ -101,7 +101,7 @@ final class HostSession {
   void withdraw(NodeId worker) {
     if (offers.remove(worker) != null) {
       inFlight.values().removeIf(worker::equals);
-      unheard.add(new WorkerEvent.Gone(worker));
+      unacknowledgedEvents.add(new WorkerEvent.Gone(worker));
     }
   }
 
@@ -115,7 +115,7 @@ final class HostSession {
   /// Passes a report on, if the balancer waits for it.
   void report(NodeId worker, TaskReport report) {
     if (worker.equals(inFlight.get(report.attempt()))) {
-      unheard.add(new WorkerEvent.Reported(worker, report));
+      unacknowledgedEvents.add(new WorkerEvent.Reported(worker, report));
       if (!(report instanceof TaskReport.LeftSlot)) {
         inFlight.remove(report.attempt());
       }
@@ -127,24 +127,24 @@ final class HostSession {
   }
 
   /// Whether any event hasn't been sent yet.
-  boolean hasNews() {
-    return heard + unheard.size() > sent;
+  boolean hasUnsentEvents() {
+    return acknowledgedCount + unacknowledgedEvents.size() > sent;
   }
 
   WorkerStatus response(long process, List<TaskStatus> progress) {
     List<WorkerEvent> events = new ArrayList<>();
     long bytes = 0;
-    for (Iterator<WorkerEvent> rest = unheard.iterator();
+    for (Iterator<WorkerEvent> rest = unacknowledgedEvents.iterator();
         rest.hasNext() && bytes < RESPONSE_BYTES; ) {
       events.add(rest.next());
       bytes += EVENT_BYTES + weight(events.getLast());
     }
-    sent = Math.max(sent, heard + events.size());
-    boolean more = events.size() < unheard.size();
+    sent = Math.max(sent, acknowledgedCount + events.size());
+    boolean more = events.size() < unacknowledgedEvents.size();
     return new WorkerStatus(
         process,
-        taken,
-        heard,
+        lastExecutedBatch,
+        acknowledgedCount,
         events,
         more,
         more

@@ -49,10 +49,10 @@ final class RemoteHost {
   static final Duration LOST_AFTER = Duration.ofSeconds(30);
 
   /// The maximum number of workers per host.
-  static final int WORKERS = 1024;
+  static final int MAX_WORKERS = 1024;
 
   /// The maximum number of attempts adopted from one worker.
-  private static final int INVENTORY = 1 << 16;
+  private static final int MAX_ADOPTED_ATTEMPTS = 1 << 16;
 
   private static final Logger LOG = LoggerFactory.getLogger(RemoteHost.class);
 
@@ -103,7 +103,7 @@ final class RemoteHost {
         listeners.offer(worker);
       }
     }
-    judge();
+    updateSuspicion();
   }
 
   /// Processes a response from the host.
@@ -119,7 +119,7 @@ final class RemoteHost {
     for (WorkerEvent event : blockingSession.onResponse(status)) {
       switch (event) {
         case WorkerEvent.Held(_, HeldAttempt held) -> {
-          if (inventory.size() < INVENTORY) {
+          if (inventory.size() < MAX_ADOPTED_ATTEMPTS) {
             inventory.add(held);
           }
         }
@@ -134,20 +134,20 @@ final class RemoteHost {
     }
     if (blockingSession.isLatest(status)) {
       for (TaskStatus progress : status.progress()) {
-        if (workers.values().stream().noneMatch(worker -> worker.advance(progress))) {
+        if (workers.values().stream().noneMatch(worker -> worker.updateProgress(progress))) {
           listeners.refuse(id, "impossible progress of attempt " + progress.attempt());
         }
       }
     }
     failingSinceNanos = OptionalLong.empty();
     unreachable = false;
-    judge();
+    updateSuspicion();
     return unverified;
   }
 
   record Unverified(NodeId worker, JobId job, TaskReport.Finished report) {}
 
-  private static boolean namesChunks(TaskResult result) {
+  private static boolean hasChunks(TaskResult result) {
     return !result.output().extents().isEmpty();
   }
 
@@ -158,11 +158,11 @@ final class RemoteHost {
   private List<HeldAttempt> takeInventory(NodeId worker, List<Unverified> unverified) {
     List<HeldAttempt> taken = new ArrayList<>();
     for (HeldAttempt held : inventory) {
-      Optional<TaskResult> doubted = held.result().filter(RemoteHost::namesChunks);
-      doubted.ifPresent(result ->
+      Optional<TaskResult> resultToVerify = held.result().filter(RemoteHost::hasChunks);
+      resultToVerify.ifPresent(result ->
           unverified.add(
               new Unverified(worker, held.job(), new TaskReport.Finished(held.attempt(), result))));
-      taken.add(doubted.isPresent() ? held.with(Optional.empty()) : held);
+      taken.add(resultToVerify.isPresent() ? held.with(Optional.empty()) : held);
     }
     inventory.clear();
     return taken;
@@ -173,7 +173,7 @@ final class RemoteHost {
     RemoteWorker worker = workers.get(event.worker());
     if (worker != null
         && event.report() instanceof TaskReport.Finished finished
-        && namesChunks(finished.result())) {
+        && hasChunks(finished.result())) {
       return worker
           .jobOf(finished.attempt())
           .map(job -> new Unverified(event.worker(), job, finished));
@@ -188,10 +188,10 @@ final class RemoteHost {
         known != null
             ? known
             : new RemoteWorker(offer, held, shared.transport(), blockingSession::add);
-    boolean own =
+    boolean belongsToHost =
         offer.host().equals(id)
             && !(offer.foreign() && shared.view().map().member(offer.node()).isPresent());
-    if (own && (known != null || workers.size() < WORKERS)) {
+    if (belongsToHost && (known != null || workers.size() < MAX_WORKERS)) {
       worker.offered(offer);
       worker.drain(draining);
       workers.put(offer.node(), worker);
@@ -229,12 +229,12 @@ final class RemoteHost {
       if (nowNanos - sinceNanos >= LOST_AFTER.toNanos()) {
         giveUp(reason);
       }
-      judge();
+      updateSuspicion();
     }
   }
 
   @GuardedBy("this")
-  private void judge() {
+  private void updateSuspicion() {
     for (NodeId worker : workers.keySet()) {
       listeners.suspect(worker, unreachable || liveness == Liveness.SUSPECT);
     }
@@ -273,7 +273,7 @@ final class RemoteHost {
     if (worker != null) {
       LOG.info("event=worker-given-up node={} reason=\"{}\"", node, reason);
       worker.lose();
-      listeners.lose(node);
+      listeners.markLost(node);
     }
   }
 

@@ -49,7 +49,7 @@ final class RemoteWorker implements Worker {
 
   private final NodeId node;
   private final TaskTransport transport;
-  private final Consumer<WorkerDirective> host;
+  private final Consumer<WorkerDirective> directiveQueue;
   private volatile WorkerOffer offer;
   private volatile boolean draining;
   private volatile Consumer<TaskReport> balancer = _ -> {};
@@ -58,7 +58,7 @@ final class RemoteWorker implements Worker {
   private final Map<AttemptId, InFlight> inFlight = new HashMap<>();
 
   @GuardedBy("this")
-  private final Map<AttemptId, HeldAttempt> kept = new LinkedHashMap<>();
+  private final Map<AttemptId, HeldAttempt> finishedAttempts = new LinkedHashMap<>();
 
   @GuardedBy("this")
   private boolean reporting;
@@ -66,19 +66,19 @@ final class RemoteWorker implements Worker {
   @GuardedBy("this")
   private boolean closed;
 
-  /// @param host queues a directive, and does not block
+  /// @param directiveQueue queues a directive, and does not block
   RemoteWorker(
       WorkerOffer offer,
       List<HeldAttempt> inventory,
       TaskTransport transport,
-      Consumer<WorkerDirective> host) {
+      Consumer<WorkerDirective> directiveQueue) {
     this.node = offer.node();
     this.offer = offer;
     this.transport = transport;
-    this.host = host;
+    this.directiveQueue = directiveQueue;
     for (HeldAttempt held : inventory) {
       if (held.result().isPresent()) {
-        kept.put(held.attempt(), held);
+        finishedAttempts.put(held.attempt(), held);
       } else {
         inFlight.put(held.attempt(), new InFlight(held));
       }
@@ -116,9 +116,9 @@ final class RemoteWorker implements Worker {
     if (closed) {
       return Acknowledgement.CLOSED;
     }
-    if (!inFlight.containsKey(order.attempt()) && !kept.containsKey(order.attempt())) {
+    if (!inFlight.containsKey(order.attempt()) && !finishedAttempts.containsKey(order.attempt())) {
       inFlight.put(order.attempt(), new InFlight(HeldAttempt.of(order, Optional.empty())));
-      host.accept(new WorkerDirective.Start(node, order));
+      directiveQueue.accept(new WorkerDirective.Start(node, order));
     }
     return Acknowledgement.TAKEN;
   }
@@ -126,7 +126,7 @@ final class RemoteWorker implements Worker {
   @Override
   public synchronized void cancel(AttemptId attempt) {
     if (markCancelled(attempt)) {
-      host.accept(new WorkerDirective.Cancel(node, attempt));
+      directiveQueue.accept(new WorkerDirective.Cancel(node, attempt));
     }
   }
 
@@ -147,24 +147,24 @@ final class RemoteWorker implements Worker {
 
   @Override
   public synchronized void release(List<AttemptId> attempts) {
-    attempts.forEach(kept::remove);
+    attempts.forEach(finishedAttempts::remove);
     if (!attempts.isEmpty()) {
-      host.accept(new WorkerDirective.Release(node, attempts));
+      directiveQueue.accept(new WorkerDirective.Release(node, attempts));
     }
   }
 
   @Override
   public synchronized void discard(List<AttemptId> attempts) {
     for (AttemptId attempt : attempts) {
-      kept.remove(attempt);
+      finishedAttempts.remove(attempt);
       markCancelled(attempt);
-      host.accept(new WorkerDirective.Discard(node, attempt));
+      directiveQueue.accept(new WorkerDirective.Discard(node, attempt));
     }
   }
 
   @Override
   public synchronized void endJob(JobId job) {
-    kept.values().removeIf(held -> held.job().equals(job));
+    finishedAttempts.values().removeIf(held -> held.job().equals(job));
     // Some of these may already have finished on the worker. Just ending the job would orphan their
     // chunks.
     discard(
@@ -173,13 +173,13 @@ final class RemoteWorker implements Worker {
             .filter(held -> held.job().equals(job))
             .map(HeldAttempt::attempt)
             .toList());
-    host.accept(new WorkerDirective.EndJob(node, job));
+    directiveQueue.accept(new WorkerDirective.EndJob(node, job));
   }
 
   @Override
   public synchronized List<HeldAttempt> held() {
     return Stream.concat(
-            kept.values().stream(),
+            finishedAttempts.values().stream(),
             inFlight.values().stream()
                 .filter(attempt -> !attempt.cancelled)
                 .map(attempt -> attempt.held))
@@ -217,7 +217,7 @@ final class RemoteWorker implements Worker {
   /// Records an attempt's progress.
   ///
   /// @return false if the attempt isn't running on this worker, or a value is out of range
-  synchronized boolean advance(TaskStatus status) {
+  synchronized boolean updateProgress(TaskStatus status) {
     InFlight found = inFlight.get(status.attempt());
     if (found == null
         || status.bytesRead() < 0
@@ -259,7 +259,7 @@ final class RemoteWorker implements Worker {
       case TaskReport.Finished(AttemptId attempt, TaskResult result, _) -> {
         inFlight.remove(attempt);
         if (!found.cancelled) {
-          kept.put(attempt, found.held.with(Optional.of(result)));
+          finishedAttempts.put(attempt, found.held.with(Optional.of(result)));
         }
       }
     }
@@ -277,7 +277,7 @@ final class RemoteWorker implements Worker {
   /// balancer already has.
   synchronized void lose() {
     discard(List.copyOf(inFlight.keySet()));
-    release(List.copyOf(kept.keySet()));
+    release(List.copyOf(finishedAttempts.keySet()));
     closed = true;
     inFlight.clear();
     notifyAll();

@@ -99,7 +99,7 @@ public final class RemoteWorkers implements Workers, Registration {
 
   @Override
   public long refusedReports() {
-    return shared.listeners().refused();
+    return shared.listeners().refusedCount();
   }
 
   /// Ends the connections. It cancels nothing, so that the next balancer can adopt the attempts.

@@ -51,16 +51,17 @@ public final class WorkerHost implements Registration {
 
   /// A random, non-zero id of this process, by which the balancer detects a restart.
   private final long process;
+
   private final Map<NodeId, Worker> workers = new ConcurrentHashMap<>();
   private final AtomicLong refused = new AtomicLong();
   private final ReentrantLock lock = new ReentrantLock();
 
   /// Polls wait on this condition for new events.
-  private final Condition news = lock.newCondition();
+  private final Condition eventsAvailable = lock.newCondition();
 
   /// Batches wait briefly on this condition for all attempts to finish, so that short tasks need
   /// only one request and one response.
-  private final Condition idle = lock.newCondition();
+  private final Condition allAttemptsFinished = lock.newCondition();
 
   private final Registration served;
 
@@ -83,25 +84,24 @@ public final class WorkerHost implements Registration {
             procedures.serve(WorkerCalls.EXCHANGE, this::handleCall),
             procedures.serve(
                 WorkerCalls.RUNNING,
-                (_, asked) ->
-                    worker(asked.worker())
-                        .running(asked.question().job(), asked.question().logs())),
+                (_, call) ->
+                    worker(call.worker()).running(call.question().job(), call.question().logs())),
             procedures.serve(
-                WorkerCalls.DESCRIBE, (_, asked) -> describe(asked.worker(), asked.question())),
+                WorkerCalls.DESCRIBE, (_, call) -> describe(call.worker(), call.question())),
             procedures.serve(
                 WorkerCalls.INSTRUCTION,
-                (_, asked) -> worker(asked.worker()).instruction(asked.question())));
+                (_, call) -> worker(call.worker()).instruction(call.question())));
   }
 
   /// Offers a worker until the registration is closed, after which the balancer considers it lost.
   /// Close the worker only after that, so that its attempts don't count as cancelled.
   public Registration add(Worker worker) {
     NodeId node = worker.offer().node();
-    worker.reportTo(report -> change(current -> current.report(node, report)));
+    worker.reportTo(report -> updateSession(current -> current.report(node, report)));
     Check.that(workers.putIfAbsent(node, worker) == null, "worker %s twice", node);
     wakePolls();
     return () ->
-        change(current -> {
+        updateSession(current -> {
           if (workers.remove(node, worker)) {
             current.withdraw(node);
           }
@@ -136,7 +136,7 @@ public final class WorkerHost implements Registration {
   }
 
   private Message handleMessage(NodeId caller, Message message) {
-    WorkerRequest request = counting(caller, () -> TaskEnvelope.request(message));
+    WorkerRequest request = parseOrRefuse(caller, () -> TaskEnvelope.request(message));
     Bytes body = TaskEnvelope.body(exchange(caller, request), Encoding.of(message.body()));
     if (body.length() > Message.BODY_BYTES) {
       throw new MillraceException(
@@ -147,11 +147,11 @@ public final class WorkerHost implements Registration {
   }
 
   private Bytes handleCall(NodeId caller, Bytes body) {
-    WorkerRequest request = counting(caller, () -> TaskEnvelope.request(body));
+    WorkerRequest request = parseOrRefuse(caller, () -> TaskEnvelope.request(body));
     return TaskEnvelope.body(exchange(caller, request), Encoding.of(body));
   }
 
-  private WorkerRequest counting(NodeId caller, Supplier<WorkerRequest> reader) {
+  private WorkerRequest parseOrRefuse(NodeId caller, Supplier<WorkerRequest> reader) {
     try {
       return reader.get();
     } catch (MillraceException e) {
@@ -174,13 +174,13 @@ public final class WorkerHost implements Registration {
   private WorkerStatus exchange(NodeId caller, WorkerRequest request) {
     lock.lock();
     try {
-      HostSession current = enter(caller, request);
+      HostSession current = sessionFor(caller, request);
       if (current.acknowledge(request)) {
-        request.directives().forEach(directive -> obey(current, directive));
+        request.directives().forEach(directive -> execute(current, directive));
       }
       long waitNanos = TimeUnit.MILLISECONDS.toNanos(request.waitMillis());
       if (request.isPoll()) {
-        awaitNews(current, waitNanos);
+        awaitEvents(current, waitNanos);
       } else {
         awaitIdle(current, waitNanos);
       }
@@ -195,14 +195,14 @@ public final class WorkerHost implements Registration {
   }
 
   @GuardedBy("lock")
-  private HostSession enter(NodeId caller, WorkerRequest request) {
+  private HostSession sessionFor(NodeId caller, WorkerRequest request) {
     if (request.process() != 0 && request.process() != process) {
       throw new MillraceException(
           ErrorCode.NO_SUCH_SESSION,
           "node " + self.brief() + ": it has started again: begin a new session");
     }
-    int place = session.place(request);
-    if (place < 0) {
+    int sessionOrder = session.compareSession(request);
+    if (sessionOrder < 0) {
       throw refuse(
           caller,
           new MillraceException(
@@ -210,7 +210,7 @@ public final class WorkerHost implements Registration {
               "request of epoch %s: a later session of epoch %s has begun: see 'millrace balancers'"
                   .formatted(request.epoch(), session.epoch())));
     }
-    if (place > 0) {
+    if (sessionOrder > 0) {
       session = new HostSession(request.epoch(), request.session());
       firstEpoch = firstEpoch == 0 ? request.epoch() : firstEpoch;
       LOG.info(
@@ -222,7 +222,7 @@ public final class WorkerHost implements Registration {
     return session;
   }
 
-  private void obey(HostSession current, WorkerDirective directive) {
+  private void execute(HostSession current, WorkerDirective directive) {
     Worker worker = workers.get(directive.worker());
     if (worker == null) {
       return; // An event tells the balancer that the worker has left.
@@ -260,12 +260,12 @@ public final class WorkerHost implements Registration {
   }
 
   @GuardedBy("lock")
-  private void awaitNews(HostSession current, long nanos) throws InterruptedException {
+  private void awaitEvents(HostSession current, long nanos) throws InterruptedException {
     long left = nanos;
     offerAll(current);
-    while (left > 0 && (waitingBatches > 0 || !current.hasNews())) {
-      left = news.awaitNanos(left);
-      if (!current.hasNews()) {
+    while (left > 0 && (waitingBatches > 0 || !current.hasUnsentEvents())) {
+      left = eventsAvailable.awaitNanos(left);
+      if (!current.hasUnsentEvents()) {
         offerAll(current);
       }
     }
@@ -284,14 +284,14 @@ public final class WorkerHost implements Registration {
     try {
       long left = nanos;
       while (left > 0 && current.inFlight() > 0) {
-        left = idle.awaitNanos(left);
+        left = allAttemptsFinished.awaitNanos(left);
       }
     } finally {
       waitingBatches--;
     }
   }
 
-  private void change(Consumer<HostSession> change) {
+  private void updateSession(Consumer<HostSession> change) {
     lock.lock();
     try {
       change.accept(session);
@@ -302,16 +302,16 @@ public final class WorkerHost implements Registration {
   }
 
   private void wakePolls() {
-    change(_ -> news.signalAll());
+    updateSession(_ -> eventsAvailable.signalAll());
   }
 
   @GuardedBy("lock")
   private void signal() {
     if (session.inFlight() == 0) {
-      idle.signalAll();
+      allAttemptsFinished.signalAll();
     }
-    if (waitingBatches == 0 && session.hasNews()) {
-      news.signalAll();
+    if (waitingBatches == 0 && session.hasUnsentEvents()) {
+      eventsAvailable.signalAll();
     }
   }
 

@@ -54,7 +54,7 @@ final class WorkerListeners {
     }
   }
 
-  synchronized void lose(NodeId node) {
+  synchronized void markLost(NodeId node) {
     workers.remove(node);
     suspects.remove(node);
     listeners.forEach(listener -> listener.lost(node));
@@ -69,7 +69,7 @@ final class WorkerListeners {
     }
   }
 
-  long refused() {
+  long refusedCount() {
     return refused.get();
   }
 }

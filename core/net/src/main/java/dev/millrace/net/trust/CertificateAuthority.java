@@ -45,12 +45,12 @@ public final class CertificateAuthority {
   /// An authority never expires, because the clock may be wrong when the cluster is founded, and
   /// replacing an authority requires all nodes to rejoin. The end date is the one from RFC 5280,
   /// section 4.1.2.5.
-  private static final Validity ALWAYS =
+  private static final Validity UNLIMITED_VALIDITY =
       new Validity(Instant.EPOCH, Instant.parse("9999-12-31T23:59:59Z"));
 
   /// Certificates are backdated by this much, so that they are immediately valid on nodes whose
   /// clocks are slow.
-  private static final Duration CLOCKS_DIFFER = Duration.ofHours(1);
+  private static final Duration CLOCK_SKEW_ALLOWANCE = Duration.ofHours(1);
 
   private static final String CURVE = "secp256r1";
   private static final String SIGNATURE = "SHA256withECDSA";
@@ -58,14 +58,15 @@ public final class CertificateAuthority {
 
   private record Validity(Instant begin, Instant end) {}
 
-  private final Credential own;
-  private final boolean root;
+  private final Credential credential;
+  private final boolean isRoot;
   private final Clock clock;
   private final SecureRandom random;
 
-  private CertificateAuthority(Credential own, boolean root, Clock clock, SecureRandom random) {
-    this.own = own;
-    this.root = root;
+  private CertificateAuthority(
+      Credential credential, boolean isRoot, Clock clock, SecureRandom random) {
+    this.credential = credential;
+    this.isRoot = isRoot;
     this.clock = clock;
     this.random = random;
   }
@@ -75,7 +76,7 @@ public final class CertificateAuthority {
     KeyPair pair = newKeyPair(random);
     X500Name name = Identity.name(cluster, "root");
     X509Certificate certificate =
-        new CertificateDraft(name, name, pair.getPublic(), ALWAYS)
+        new CertificateDraft(name, name, pair.getPublic(), UNLIMITED_VALIDITY)
             .authority(1)
             .sign(pair.getPrivate(), random);
     return new CertificateAuthority(
@@ -83,27 +84,27 @@ public final class CertificateAuthority {
   }
 
   /// Restores an authority from its saved key and certificate.
-  public static CertificateAuthority of(Credential own, Clock clock, SecureRandom random) {
-    X509Certificate certificate = own.certificate();
-    boolean root =
+  public static CertificateAuthority of(Credential credential, Clock clock, SecureRandom random) {
+    X509Certificate certificate = credential.certificate();
+    boolean isRoot =
         certificate.getIssuerX500Principal().equals(certificate.getSubjectX500Principal());
-    return new CertificateAuthority(own, root, clock, random);
+    return new CertificateAuthority(credential, isRoot, clock, random);
   }
 
   /// Creates the intermediate authority for masters' certificates. Call this on the root.
   public CertificateAuthority forMasters(ClusterId cluster) {
     KeyPair pair = newKeyPair(random);
     X509Certificate certificate =
-        draft(Identity.name(cluster, "masters"), pair.getPublic(), ALWAYS)
+        draft(Identity.name(cluster, "masters"), pair.getPublic(), UNLIMITED_VALIDITY)
             .authority(0)
-            .sign(own.key(), random);
+            .sign(credential.key(), random);
     return new CertificateAuthority(
         new Credential(pair.getPrivate(), List.of(certificate)), false, clock, random);
   }
 
   /// Returns the authority's private key and its certificate.
   public Credential credential() {
-    return own;
+    return credential;
   }
 
   /// Certifies a node's key for [#NODE_LIFETIME].
@@ -111,15 +112,15 @@ public final class CertificateAuthority {
   /// @return the certificate, with those of the authorities between it and the root
   public List<X509Certificate> certify(Identity identity, PublicKey key) {
     Instant now = Instant.ofEpochMilli(clock.currentMillis());
-    Validity validity = new Validity(now.minus(CLOCKS_DIFFER), now.plus(NODE_LIFETIME));
+    Validity validity = new Validity(now.minus(CLOCK_SKEW_ALLOWANCE), now.plus(NODE_LIFETIME));
     X509Certificate certificate =
         draft(Identity.name(identity.cluster(), identity.node().toString()), key, validity)
             .node(identity)
-            .sign(own.key(), random);
+            .sign(credential.key(), random);
     List<X509Certificate> chain = new ArrayList<>();
     chain.add(certificate);
-    if (!root) {
-      chain.add(own.certificate());
+    if (!isRoot) {
+      chain.add(credential.certificate());
     }
     return chain;
   }
@@ -132,7 +133,7 @@ public final class CertificateAuthority {
 
   private CertificateDraft draft(X500Name subject, PublicKey key, Validity validity) {
     X500Name issuer =
-        X500Name.getInstance(own.certificate().getSubjectX500Principal().getEncoded());
+        X500Name.getInstance(credential.certificate().getSubjectX500Principal().getEncoded());
     return new CertificateDraft(issuer, subject, key, validity);
   }
 
@@ -163,10 +164,11 @@ public final class CertificateAuthority {
     }
 
     /// @param below the path length limit: how many intermediate authorities may follow this one
-    CertificateDraft authority(int below) {
+    CertificateDraft authority(int maxPathLength) {
       try {
         extensions.add(
-            Extension.create(Extension.basicConstraints, true, new BasicConstraints(below)));
+            Extension.create(
+                Extension.basicConstraints, true, new BasicConstraints(maxPathLength)));
         extensions.add(
             Extension.create(Extension.keyUsage, true, new KeyUsage(KeyUsage.keyCertSign)));
         return this;

@@ -55,8 +55,8 @@ public record Identity(ClusterId cluster, NodeId node, Bytes curveKey) {
         throw notOfANode(certificate, null);
       }
       return new Identity(
-          ClusterId.parse(only(subject, BCStyle.O)),
-          NodeId.parse(only(subject, BCStyle.CN)),
+          ClusterId.parse(singleAttribute(subject, BCStyle.O)),
+          NodeId.parse(singleAttribute(subject, BCStyle.CN)),
           Bytes.copyOf(curveKey));
     } catch (IllegalArgumentException e) {
       throw notOfANode(certificate, e);
@@ -73,7 +73,7 @@ public record Identity(ClusterId cluster, NodeId node, Bytes curveKey) {
         && map.member(node).filter(member -> member.curveKey().equals(curveKey)).isPresent();
   }
 
-  private static String only(X500Name subject, ASN1ObjectIdentifier attribute) {
+  private static String singleAttribute(X500Name subject, ASN1ObjectIdentifier attribute) {
     RDN[] found = subject.getRDNs(attribute);
     return found.length == 1 ? IETFUtils.valueToString(found[0].getFirst().getValue()) : "";
   }

@@ -33,9 +33,9 @@ import javax.net.ssl.X509ExtendedTrustManager;
 /// no revocation lists: a removed node is simply no longer admitted. Thread-safe.
 public final class PeerTrust extends X509ExtendedTrustManager {
   private final X509Certificate authority;
-  private final Function<X509Certificate, Date> moment;
+  private final Function<X509Certificate, Date> validationDate;
   private final Predicate<Identity> admitted;
-  private final BiPredicate<NodeId, Bytes> hasKey;
+  private final BiPredicate<NodeId, Bytes> keyMatches;
 
   /// @param authority the trusted authority, which may have issued a certificate directly or
   ///   through an intermediate
@@ -50,18 +50,19 @@ public final class PeerTrust extends X509ExtendedTrustManager {
 
   private PeerTrust(
       X509Certificate authority,
-      Function<X509Certificate, Date> moment,
+      Function<X509Certificate, Date> validationDate,
       Predicate<Identity> admitted,
-      BiPredicate<NodeId, Bytes> hasKey) {
+      BiPredicate<NodeId, Bytes> keyMatches) {
     this.authority = authority;
-    this.moment = moment;
+    this.validationDate = validationDate;
     this.admitted = admitted;
-    this.hasKey = hasKey;
+    this.keyMatches = keyMatches;
   }
 
   /// Returns a trust manager that also accepts expired certificates. It is used to fetch encrypted
   /// chunks from a cluster that has no leader to renew them.
-  public static PeerTrust ofAnyAge(X509Certificate authority, Predicate<Identity> admitted) {
+  public static PeerTrust acceptingExpired(
+      X509Certificate authority, Predicate<Identity> admitted) {
     return new PeerTrust(authority, X509Certificate::getNotAfter, admitted, (_, _) -> true);
   }
 
@@ -85,7 +86,7 @@ public final class PeerTrust extends X509ExtendedTrustManager {
                     .filter(member -> member.tlsKey().length() > 0)
                     .isPresent()
                 ? certificate.getNotAfter()
-                : moment.apply(certificate),
+                : validationDate.apply(certificate),
         admitted,
         (node, key) ->
             map.get()
@@ -98,16 +99,17 @@ public final class PeerTrust extends X509ExtendedTrustManager {
   private void check(X509Certificate[] chain) throws CertificateException {
     try {
       // Ignore the trusted authority's own certificate and everything above it.
-      List<X509Certificate> below =
+      List<X509Certificate> chainBelowAuthority =
           Arrays.stream(chain).takeWhile(certificate -> !certificate.equals(authority)).toList();
-      CertPath path = CertificateFactory.getInstance("X.509").generateCertPath(below);
+      CertPath path = CertificateFactory.getInstance("X.509").generateCertPath(chainBelowAuthority);
       PKIXParameters parameters = new PKIXParameters(Set.of(new TrustAnchor(authority, null)));
       parameters.setRevocationEnabled(false);
-      parameters.setDate(moment.apply(chain[0]));
+      parameters.setDate(validationDate.apply(chain[0]));
       CertPathValidator.getInstance("PKIX").validate(path, parameters);
       Identity identity = Identity.of(chain[0]);
       if (!admitted.test(identity)
-          || !hasKey.test(identity.node(), Bytes.copyOf(chain[0].getPublicKey().getEncoded()))) {
+          || !keyMatches.test(
+              identity.node(), Bytes.copyOf(chain[0].getPublicKey().getEncoded()))) {
         throw new CertificateException(
             "node " + identity.node() + ": not in the cluster, or not allowed here");
       }

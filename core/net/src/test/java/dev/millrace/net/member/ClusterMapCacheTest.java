@@ -70,11 +70,13 @@ final class ClusterMapCacheTest {
   void theLargestMapComesInPartsAndThenAsDifferences() {
     List<Member> members =
         new ArrayList<>(
-            IntStream.range(0, SignedMap.MEMBERS).mapToObj(ClusterMapCacheTest::member).toList());
+            IntStream.range(0, SignedMap.MAX_MEMBERS)
+                .mapToObj(ClusterMapCacheTest::member)
+                .toList());
     SignedMap first = OURS.sign(notice(1, 1, members));
     assertThat(fetch(List.of(), first)).isEqualTo(first);
     assertThat(sent.stream().mapToInt(Bytes::length).sum())
-        .isBetween(SignedMap.MAP_BYTES * 9 / 10, SignedMap.MAP_BYTES);
+        .isBetween(SignedMap.MAX_MAP_BYTES * 9 / 10, SignedMap.MAX_MAP_BYTES);
 
     members.removeLast();
     members.set(7, members.get(7).with(Liveness.LOST));

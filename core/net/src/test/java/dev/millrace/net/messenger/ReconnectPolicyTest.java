@@ -87,19 +87,19 @@ final class ReconnectPolicyTest {
   @Test
   void aSignOfLifeByAnotherWayEndsWhatIsStuckAlone() {
     open();
-    reconnects.isBack(now + 1400 * MILLI);
+    reconnects.heardElsewhere(now + 1400 * MILLI);
     assertThat(reconnects.isOpen()).isTrue();
     now += 1600 * MILLI;
-    reconnects.isBack(now);
+    reconnects.heardElsewhere(now);
     assertThat(after(0)).isEqualTo(Step.CONNECT);
     reconnects.onGreeting(now);
-    reconnects.isBack(now + 1400 * MILLI);
+    reconnects.heardElsewhere(now + 1400 * MILLI);
     assertThat(after(1400)).isEqualTo(Step.NONE);
     now += 200 * MILLI;
-    reconnects.isBack(now);
+    reconnects.heardElsewhere(now);
     assertThat(after(0)).isEqualTo(Step.CONNECT);
     reconnects.lost(now);
-    reconnects.isBack(now);
+    reconnects.heardElsewhere(now);
     assertThat(after(0)).isEqualTo(Step.CONNECT);
   }
 }

@@ -39,7 +39,7 @@ final class ReplayFilterTest {
 
   private void use(long token, int times) {
     for (int nonce = times; nonce > 0; nonce--) {
-      assertThat(seen.note(token, Grants.LIFETIME, nonce)).isEqualTo(FIRST);
+      assertThat(seen.checkAndRemember(token, Grants.LIFETIME, nonce)).isEqualTo(FIRST);
     }
   }
 
@@ -49,9 +49,9 @@ final class ReplayFilterTest {
     long busy = newToken();
     use(quiet, 1);
     use(busy, NONCES);
-    assertThat(seen.note(busy, Grants.LIFETIME, 1)).isEqualTo(RETIRED);
-    assertThat(seen.note(quiet, Grants.LIFETIME, 1)).isEqualTo(REPEATED);
-    assertThat(seen.note(quiet, Grants.LIFETIME, 2)).isEqualTo(FIRST);
+    assertThat(seen.checkAndRemember(busy, Grants.LIFETIME, 1)).isEqualTo(RETIRED);
+    assertThat(seen.checkAndRemember(quiet, Grants.LIFETIME, 1)).isEqualTo(REPEATED);
+    assertThat(seen.checkAndRemember(quiet, Grants.LIFETIME, 2)).isEqualTo(FIRST);
   }
 
   @Test
@@ -61,9 +61,9 @@ final class ReplayFilterTest {
     ageMillis += LIFETIME_MILLIS;
     long busy = newToken();
     use(busy, NONCES);
-    assertThat(seen.note(busy, Grants.LIFETIME, 1)).isEqualTo(REPEATED);
+    assertThat(seen.checkAndRemember(busy, Grants.LIFETIME, 1)).isEqualTo(REPEATED);
     skewMillis = -30_000;
-    assertThat(seen.note(old, Grants.LIFETIME, 1)).isEqualTo(RETIRED);
+    assertThat(seen.checkAndRemember(old, Grants.LIFETIME, 1)).isEqualTo(RETIRED);
     use(newToken(), 1);
   }
 
@@ -76,15 +76,15 @@ final class ReplayFilterTest {
     for (int i = 1; i < TOKENS; i++) {
       use(newToken(), 1);
     }
-    assertThat(seen.note(first, Grants.LIFETIME, 1)).isEqualTo(RETIRED);
-    assertThat(seen.note(second, Grants.LIFETIME, 1)).isEqualTo(REPEATED);
+    assertThat(seen.checkAndRemember(first, Grants.LIFETIME, 1)).isEqualTo(RETIRED);
+    assertThat(seen.checkAndRemember(second, Grants.LIFETIME, 1)).isEqualTo(REPEATED);
   }
 
   @Test
   void aTokenFromBeforeTheStartIsRetired() {
     long early = newToken() - 100;
     ageMillis += 60_000;
-    assertThat(seen.note(early, Grants.LIFETIME, 1)).isEqualTo(RETIRED);
+    assertThat(seen.checkAndRemember(early, Grants.LIFETIME, 1)).isEqualTo(RETIRED);
     use(newToken(), 1);
   }
 
@@ -103,13 +103,14 @@ final class ReplayFilterTest {
     long[] held = new long[TOKENS + 3];
     for (int nonce = 0; nonce < 500; nonce++) {
       int caller = nonce % 3 == 0 ? nonce % held.length : nonce % 2;
-      if (seen.note(held[caller], Grants.LIFETIME, nonce) != FIRST) {
+      if (seen.checkAndRemember(held[caller], Grants.LIFETIME, nonce) != FIRST) {
         held[caller] = newToken();
-        assertThat(seen.note(held[caller], Grants.LIFETIME, nonce)).isEqualTo(FIRST);
+        assertThat(seen.checkAndRemember(held[caller], Grants.LIFETIME, nonce)).isEqualTo(FIRST);
       }
       passed.add(new Request(held[caller], nonce));
       assertThat(passed)
-          .noneMatch(old -> seen.note(old.token(), Grants.LIFETIME, old.nonce()) == FIRST);
+          .noneMatch(
+              old -> seen.checkAndRemember(old.token(), Grants.LIFETIME, old.nonce()) == FIRST);
       assertThat(seen.size()).isLessThanOrEqualTo(NONCES + TOKENS);
     }
   }

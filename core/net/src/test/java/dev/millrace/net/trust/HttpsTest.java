@@ -158,13 +158,13 @@ final class HttpsTest {
       ConnectionTimeout limit = connection.limit(Duration.ofMillis(50));
       assertThatThrownBy(() -> connection.receive("GET")).isInstanceOf(IOException.class);
       limit.close();
-      assertThat(limit.passed()).isTrue();
+      assertThat(limit.expired()).isTrue();
 
       HttpConnection second = connections.connect();
       ConnectionTimeout kept = second.limit(Duration.ofMinutes(1));
       call(second, new byte[0]);
       kept.close();
-      assertThat(kept.passed()).isFalse();
+      assertThat(kept.expired()).isFalse();
     }
   }
 

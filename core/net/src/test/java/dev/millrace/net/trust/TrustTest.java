@@ -114,7 +114,7 @@ final class TrustTest {
     CertificateAuthority old = CertificateAuthority.create(node(1).cluster(), clock, random);
     Credential expired = old.newCredential(node(1));
     aheadMillis = 0;
-    PeerTrust trust = PeerTrust.ofAnyAge(old.credential().certificate(), _ -> true);
+    PeerTrust trust = PeerTrust.acceptingExpired(old.credential().certificate(), _ -> true);
     assertRefused(expired, trusting(old, _ -> true));
     assertThat(meet(expired, trust)).isEqualTo(node(1));
     assertRefused(root.newCredential(node(1)), trust);

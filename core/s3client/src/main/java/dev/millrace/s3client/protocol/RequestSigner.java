@@ -53,26 +53,26 @@ public final class RequestSigner {
   /// @param host the value of the `Host` header
   /// @param path the encoded path
   /// @param query the result of [#query]
-  /// @param own the request's own headers, with names in lower case
+  /// @param requestHeaders the request's own headers, with names in lower case
   public Map<String, String> sign(
       String method,
       String host,
       String path,
       String query,
-      Map<String, String> own,
+      Map<String, String> requestHeaders,
       Bytes body,
       long nowMillis) {
-    String payload = Text.hex(Hasher.digest("SHA-256").finish(body));
+    String payloadHash = Text.hex(Hasher.digest("SHA-256").finish(body));
     String time = TIME.format(Instant.ofEpochMilli(nowMillis));
-    SortedMap<String, String> headers = new TreeMap<>(own);
-    headers.putAll(Map.of("host", host, "x-amz-content-sha256", payload, "x-amz-date", time));
+    SortedMap<String, String> headers = new TreeMap<>(requestHeaders);
+    headers.putAll(Map.of("host", host, "x-amz-content-sha256", payloadHash, "x-amz-date", time));
     sessionToken.ifPresent(token -> headers.put("x-amz-security-token", token));
     String names = String.join(";", headers.keySet());
     String fields =
         headers.entrySet().stream()
             .map(it -> it.getKey() + ":" + it.getValue().strip().replaceAll("\\s+", " ") + "\n")
             .collect(Collectors.joining());
-    String request = String.join("\n", method, path, query, fields, names, payload);
+    String request = String.join("\n", method, path, query, fields, names, payloadHash);
     String scope = time.substring(0, time.indexOf('T')) + "/" + region + "/s3/aws4_request";
     String signature =
         new SigningKey(secretKey, scope)

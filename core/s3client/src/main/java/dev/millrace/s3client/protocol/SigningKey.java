@@ -25,7 +25,7 @@ public final class SigningKey {
   }
 
   /// Whether `signature` is valid for `text`. The comparison takes constant time.
-  public boolean signed(String text, String signature) {
+  public boolean verify(String text, String signature) {
     return MessageDigest.isEqual(sign(text).getBytes(UTF_8), signature.getBytes(UTF_8));
   }
 

@@ -127,7 +127,7 @@ public record XmlElement(String name, String text, List<XmlElement> children) {
   }
 
   /// Rejects children with other names, so that none is silently ignored.
-  public XmlElement only(String... names) {
+  public XmlElement allowOnly(String... names) {
     for (XmlElement child : children) {
       if (!List.of(names).contains(child.name)) {
         throw malformed(name + " can't have the element " + Text.printable(child.name));
@@ -138,7 +138,7 @@ public record XmlElement(String name, String text, List<XmlElement> children) {
 
   /// Handles children that stand for unsupported features. Throws NotImplemented if a child with
   /// one of these names requests its feature, and drops those that are empty or `false`.
-  public XmlElement withoutFeatures(String... names) {
+  public XmlElement rejectUnsupported(String... names) {
     List<XmlElement> rest = new ArrayList<>();
     for (XmlElement child : children) {
       if (!List.of(names).contains(child.name)) {

@@ -15,7 +15,7 @@ public final class CorsXml {
   private CorsXml() {}
 
   public static CorsRule rule(XmlElement xml) {
-    xml.only(
+    xml.allowOnly(
         "ID", "AllowedOrigin", "AllowedMethod", "AllowedHeader", "ExposeHeader", "MaxAgeSeconds");
     Function<String, List<String>> texts =
         name -> xml.all(name).stream().map(it -> it.text().strip()).toList();

@@ -18,15 +18,15 @@ public final class LifecycleXml {
 
   /// Parses a rule.
   ///
-  /// @param unnamed the id to use if the rule has none
-  public static LifecycleRule rule(XmlElement xml, String unnamed) {
+  /// @param defaultId the id to use if the rule has none
+  public static LifecycleRule rule(XmlElement xml, String defaultId) {
     if (xml.children().stream().anyMatch(child -> child.name().endsWith("Transition"))) {
       throw S3Error.NOT_IMPLEMENTED.exception(
           "Transitions are not implemented: there is one storage class");
     }
     String status =
-        xml.withoutFeatures("DelMarkerExpiration", "AllVersionsExpiration")
-            .only(
+        xml.rejectUnsupported("DelMarkerExpiration", "AllVersionsExpiration")
+            .allowOnly(
                 "ID",
                 "Status",
                 "Prefix",
@@ -41,11 +41,11 @@ public final class LifecycleXml {
     }
     var rule =
         new LifecycleRule(
-            xml.text("ID").filter(id -> !id.isEmpty()).orElse(unnamed),
+            xml.text("ID").filter(id -> !id.isEmpty()).orElse(defaultId),
             status.equals("Enabled"),
             filter(xml),
             xml.optional("Expiration")
-                .map(it -> it.withoutFeatures("ExpiredObjectAllVersions"))
+                .map(it -> it.rejectUnsupported("ExpiredObjectAllVersions"))
                 .map(LifecycleXml::expiration),
             xml.optional("NoncurrentVersionExpiration").map(LifecycleXml::noncurrent),
             xml.optional("AbortIncompleteMultipartUpload")
@@ -66,18 +66,18 @@ public final class LifecycleXml {
   /// without a number of days.
   private static LifecycleRule.Noncurrent noncurrent(XmlElement xml) {
     Optional<Long> keep =
-        xml.only("NoncurrentDays", "NewerNoncurrentVersions")
+        xml.allowOnly("NoncurrentDays", "NewerNoncurrentVersions")
             .optional("NewerNoncurrentVersions")
             .map(LifecycleXml::positive);
-    boolean byNumber = keep.isPresent() && xml.text("NoncurrentDays").orElse("0").equals("0");
+    boolean byCountOnly = keep.isPresent() && xml.text("NoncurrentDays").orElse("0").equals("0");
     return new LifecycleRule.Noncurrent(
-        byNumber ? 0 : positive(xml.required("NoncurrentDays")), keep);
+        byCountOnly ? 0 : positive(xml.required("NoncurrentDays")), keep);
   }
 
   private static LifecycleRule.Expiration expiration(XmlElement xml) {
     var expiration =
         new LifecycleRule.Expiration(
-            xml.only("Days", "Date", "ExpiredObjectDeleteMarker")
+            xml.allowOnly("Days", "Date", "ExpiredObjectDeleteMarker")
                 .optional("Days")
                 .map(LifecycleXml::positive),
             xml.text("Date").map(date -> IsoTime.millis(date, S3Error.INVALID_ARGUMENT)),
@@ -118,7 +118,7 @@ public final class LifecycleXml {
                             .flatMap(it ->
                                 it.name().equals("And") ? it.children().stream() : Stream.of(it)))
                     .toList())
-            .only("Prefix", "Tag", "ObjectSizeGreaterThan", "ObjectSizeLessThan");
+            .allowOnly("Prefix", "Tag", "ObjectSizeGreaterThan", "ObjectSizeLessThan");
     List<String> prefixes = all.all("Prefix").stream().map(XmlElement::text).toList();
     Optional<String> longest = prefixes.stream().max(Comparator.comparingInt(String::length));
     if (!prefixes.stream().allMatch(prefix -> longest.orElseThrow().startsWith(prefix))) {

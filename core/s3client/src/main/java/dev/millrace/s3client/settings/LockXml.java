@@ -18,7 +18,7 @@ public final class LockXml {
 
   public static BucketSettings.DefaultRetention defaultRetention(XmlElement xml) {
     ObjectLock.Mode mode =
-        mode(xml.only("Mode", "Days", "Years").required("Mode").text(), S3Error.MALFORMED_XML);
+        mode(xml.allowOnly("Mode", "Days", "Years").required("Mode").text(), S3Error.MALFORMED_XML);
     boolean years = xml.optional("Years").isPresent();
     if (years == xml.optional("Days").isPresent()) {
       throw S3Error.MALFORMED_XML.exception("DefaultRetention needs either Days or Years");

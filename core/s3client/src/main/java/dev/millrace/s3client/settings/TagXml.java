@@ -20,17 +20,17 @@ public final class TagXml {
         .toList();
   }
 
-  public static Map<String, String> check(List<BucketRules.Tag> tags, int most) {
+  public static Map<String, String> check(List<BucketRules.Tag> tags, int maxTags) {
     Map<String, String> map = new HashMap<>();
     for (BucketRules.Tag tag : tags) {
       if (tag.key().isEmpty()
           || tag.key().length() > KEY_CHARS
           || tag.value().length() > VALUE_CHARS
           || map.put(tag.key(), tag.value()) != null
-          || map.size() > most) {
+          || map.size() > maxTags) {
         throw S3Error.INVALID_TAG.exception(
             "At most %s tags are allowed, with different keys of 1 to 128 characters, and values of up to 256"
-                .formatted(most));
+                .formatted(maxTags));
       }
     }
     return map;

@@ -85,7 +85,7 @@ public record ChunkToken(Access access, NodeId client, int start, int keyNumber,
     ByteBuffer in = ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
     byte format = in.get();
     Optional<Operation> operation = Operation.ofNumber(in.get());
-    boolean one = in.get() == 1;
+    boolean singleChunk = in.get() == 1;
     int start = Byte.toUnsignedInt(in.get());
     int keyNumber = in.getInt();
     long volume = in.getLong();
@@ -106,7 +106,7 @@ public record ChunkToken(Access access, NodeId client, int start, int keyNumber,
             operation.get(),
             new VolumeId(volume),
             epoch,
-            one ? Optional.of(new ChunkId(volume, local)) : Optional.empty(),
+            singleChunk ? Optional.of(new ChunkId(volume, local)) : Optional.empty(),
             (int) mostBytes);
     NodeId client = new NodeId(new Id128(in.getLong(), in.getLong()));
     return Optional.of(new ChunkToken(access, client, start, keyNumber, in.getLong()));

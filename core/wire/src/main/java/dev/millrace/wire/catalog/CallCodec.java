@@ -64,7 +64,7 @@ public final class CallCodec {
   ///
   /// @throws MillraceException TOO_LARGE
   public static byte[] call(CommandId id, CatalogCommand<?> command) {
-    return bytes(
+    return encodeWithCrc(
         "a command",
         CatalogCall.newBuilder()
             .setExecute(Execute.newBuilder().setCommand(CommandCodec.write(id, command)))
@@ -84,7 +84,7 @@ public final class CallCodec {
   public static byte[] call(CatalogQuery<?> query, ReadBarrier barrier) {
     CatalogCall.Builder call = CatalogCall.newBuilder().setQuery(QueryCodec.write(query));
     write(barrier).ifPresent(call::setBarrier);
-    return bytes("a query", call.build(), CALL_BYTES);
+    return encodeWithCrc("a query", call.build(), CALL_BYTES);
   }
 
   /// Reads a call.
@@ -97,7 +97,7 @@ public final class CallCodec {
 
   /// Reads a call, and sets `barrier` to the one that the call may reuse.
   public static Call readCall(byte[] bytes, ReadBarrier barrier) {
-    return reading(
+    return decodeOrFail(
         "a call",
         ErrorCode.INVALID_ARGUMENT,
         () -> {
@@ -112,7 +112,7 @@ public final class CallCodec {
                   CommandCodec.read(command));
             }
             case QUERY -> new Call.Read(QueryCodec.read(message.getQuery()));
-            case KIND_NOT_SET -> throw ValueCodec.newer("a call");
+            case KIND_NOT_SET -> throw ValueCodec.newerReleaseError("a call");
           };
         });
   }
@@ -121,7 +121,7 @@ public final class CallCodec {
   ///
   /// @throws MillraceException TOO_LARGE
   public static <R> byte[] response(CatalogCommand<R> command, R result) {
-    return bytes("an answer", ResultCodec.write(command, result), RESPONSE_BYTES);
+    return encodeWithCrc("an answer", ResultCodec.write(command, result), RESPONSE_BYTES);
   }
 
   /// Encodes the response to a query.
@@ -133,7 +133,8 @@ public final class CallCodec {
 
   /// Encodes the response to a query, including the read barrier that the query passed.
   public static <R> byte[] response(CatalogQuery<R> query, R result, ReadBarrier barrier) {
-    return bytes("an answer", with(ResultCodec.write(query, result), barrier), RESPONSE_BYTES);
+    return encodeWithCrc(
+        "an answer", withBarrier(ResultCodec.write(query, result), barrier), RESPONSE_BYTES);
   }
 
   /// Encodes the response to a failed call.
@@ -143,11 +144,12 @@ public final class CallCodec {
 
   /// Encodes the response to a failed call, including the read barrier that it passed.
   public static byte[] response(MillraceException failure, ReadBarrier barrier) {
-    return bytes("a failure", with(ResultCodec.write(failure), barrier), RESPONSE_BYTES);
+    return encodeWithCrc(
+        "a failure", withBarrier(ResultCodec.write(failure), barrier), RESPONSE_BYTES);
   }
 
   /// Adds the read barrier to a response, unless that would exceed the size limit.
-  private static Answer with(Answer answer, ReadBarrier barrier) {
+  private static Answer withBarrier(Answer answer, ReadBarrier barrier) {
     return write(barrier)
         .map(point -> answer.toBuilder().setBarrier(point).build())
         .filter(larger -> larger.getSerializedSize() <= RESPONSE_BYTES - CRC_BYTES)
@@ -170,7 +172,7 @@ public final class CallCodec {
   ///   the response, because the command may still have been executed
   public static <R> R readResponse(CatalogCommand<R> command, byte[] bytes) {
     Answer answer = readResponse(ErrorCode.TIMEOUT, bytes, new ReadBarrier());
-    return reading("an answer", ErrorCode.TIMEOUT, () -> ResultCodec.read(command, answer));
+    return decodeOrFail("an answer", ErrorCode.TIMEOUT, () -> ResultCodec.read(command, answer));
   }
 
   /// Decodes a query's result.
@@ -184,7 +186,7 @@ public final class CallCodec {
   /// Decodes a query's result, and sets `barrier` from the response, even if the query failed.
   public static <R> R readResponse(CatalogQuery<R> query, byte[] bytes, ReadBarrier barrier) {
     Answer answer = readResponse(ErrorCode.IO_ERROR, bytes, barrier);
-    return reading("an answer", ErrorCode.IO_ERROR, () -> ResultCodec.read(query, answer));
+    return decodeOrFail("an answer", ErrorCode.IO_ERROR, () -> ResultCodec.read(query, answer));
   }
 
   /// Decodes a response, and throws if it is a failure.
@@ -192,7 +194,7 @@ public final class CallCodec {
   /// @param unreadable the error code to use if the bytes can't be decoded
   private static Answer readResponse(ErrorCode unreadable, byte[] bytes, ReadBarrier barrier) {
     Answer answer =
-        reading("an answer", unreadable, () -> parse(bytes, RESPONSE_BYTES, Answer.parser()));
+        decodeOrFail("an answer", unreadable, () -> parse(bytes, RESPONSE_BYTES, Answer.parser()));
     barrier.set(answer.hasBarrier() ? read(answer.getBarrier()) : Optional.empty());
     if (answer.hasFailure()) {
       throw ResultCodec.failure(answer.getFailure());
@@ -200,7 +202,7 @@ public final class CallCodec {
     return answer;
   }
 
-  private static byte[] bytes(String what, MessageLite message, int limit) {
+  private static byte[] encodeWithCrc(String what, MessageLite message, int limit) {
     int size = message.getSerializedSize();
     if (size > limit - CRC_BYTES) {
       throw new MillraceException(
@@ -225,8 +227,8 @@ public final class CallCodec {
       throw ValueCodec.corrupt(bytes.length + " bytes, not " + CRC_BYTES + " to " + limit, null);
     }
     int size = bytes.length - CRC_BYTES;
-    int written = ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN).getInt();
-    if (Crc.of(bytes, CRC_BYTES, size) != written) {
+    int storedCrc = ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN).getInt();
+    if (Crc.of(bytes, CRC_BYTES, size) != storedCrc) {
       throw ValueCodec.corrupt("the checksum of " + size + " bytes is wrong", null);
     }
     try {
@@ -239,7 +241,7 @@ public final class CallCodec {
   /// Runs `reader`, and reports any failure with `code`. HOME_VERSION is passed through unless
   /// `code` is TIMEOUT, because a command may have been executed even if its response is too new to
   /// read.
-  private static <T> T reading(String what, ErrorCode code, Supplier<T> reader) {
+  private static <T> T decodeOrFail(String what, ErrorCode code, Supplier<T> reader) {
     try {
       return reader.get();
     } catch (MillraceException e) {

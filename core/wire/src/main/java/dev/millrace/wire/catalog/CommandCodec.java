@@ -392,7 +392,7 @@ public final class CommandCodec {
       case IF_CURRENT -> ifCurrent(message.getIfCurrent());
       case IF_REPLACEABLE -> ifReplaceable(message.getIfReplaceable());
       case OBJECT -> ObjectCommandCodec.read(message.getObject());
-      case KIND_NOT_SET -> throw ValueCodec.newer("a command");
+      case KIND_NOT_SET -> throw ValueCodec.newerReleaseError("a command");
     };
   }
 

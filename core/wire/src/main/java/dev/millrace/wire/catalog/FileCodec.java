@@ -37,7 +37,8 @@ public final class FileCodec {
         switch (row.getKind()) {
           case FILE_KIND_FILE -> FileAttributes.Kind.FILE;
           case FILE_KIND_LINK -> FileAttributes.Kind.LINK;
-          case FILE_KIND_UNSPECIFIED, UNRECOGNIZED -> throw ValueCodec.newer("a file's kind");
+          case FILE_KIND_UNSPECIFIED, UNRECOGNIZED ->
+              throw ValueCodec.newerReleaseError("a file's kind");
         },
         row.hasModifiedSeconds()
             ? Optional.of(Instant.ofEpochSecond(row.getModifiedSeconds(), row.getModifiedNanos()))

@@ -131,7 +131,7 @@ final class ObjectCommandCodec {
       case MOVE -> MoveCodec.read(row.getMove());
       case PROMOTE -> ImportCodec.read(row.getPromote());
       case IMPORT_DETAILS -> ImportCodec.read(row.getImportDetails());
-      case KIND_NOT_SET -> throw ValueCodec.newer("a command");
+      case KIND_NOT_SET -> throw ValueCodec.newerReleaseError("a command");
     };
   }
 
@@ -165,7 +165,7 @@ final class ObjectCommandCodec {
                   ? Optional.of(DetailsCodec.read(row.getRetain().getRetention()))
                   : Optional.empty(),
               row.getRetain().getBypassGovernance());
-      case KIND_NOT_SET -> throw ValueCodec.newer("a change to a version");
+      case KIND_NOT_SET -> throw ValueCodec.newerReleaseError("a change to a version");
     };
   }
 }

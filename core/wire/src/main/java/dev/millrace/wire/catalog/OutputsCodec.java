@@ -66,7 +66,7 @@ final class OutputsCodec {
         Stream.of(Overwrite.Mode.values())
             .filter(mode -> mode.word().equals(row.getMode()))
             .findAny()
-            .orElseThrow(() -> ValueCodec.newer("a job's overwrite policy")),
+            .orElseThrow(() -> ValueCodec.newerReleaseError("a job's overwrite policy")),
         row.hasCutoff() ? Optional.of(row.getCutoff()) : Optional.empty(),
         row.hasRerunOf() ? Optional.of(ValueCodec.jobId(row.getRerunOf())) : Optional.empty());
   }

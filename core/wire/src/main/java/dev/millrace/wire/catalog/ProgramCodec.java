@@ -39,9 +39,9 @@ public final class ProgramCodec {
     // Use the plain form, which older releases can read, unless the program has settings or a newer
     // way of splitting its input. Shipped folders don't need the extended form: they have no field
     // of their own, and release 0.1 rejects their names anyway, because they contain a slash.
-    boolean newCut =
+    boolean needsExtendedCut =
         program instanceof Program.Executable executable && executable.cut().extended();
-    if (!newCut && program.settings().equals(ProgramSettings.NONE)) {
+    if (!needsExtendedCut && program.settings().equals(ProgramSettings.NONE)) {
       return plain;
     }
     ProgramRow.Extended.Builder row =
@@ -79,7 +79,7 @@ public final class ProgramCodec {
 
   private static ProgramSettings fromProto(ProgramRow.Settings row) {
     if (!row.getUnknownFields().asMap().isEmpty()) {
-      throw ValueCodec.newer("an option of a job's program");
+      throw ValueCodec.newerReleaseError("an option of a job's program");
     }
     return ProgramSettings.NONE
         .withEach(row.getEach())
@@ -168,7 +168,7 @@ public final class ProgramCodec {
       case INSTRUCTION -> fromProto(row.getInstruction());
       case EXECUTABLE -> fromProto(row.getExecutable());
       case EXTENDED -> fromProto(row.getExtended());
-      case KIND_NOT_SET -> throw ValueCodec.newer("a job's program");
+      case KIND_NOT_SET -> throw ValueCodec.newerReleaseError("a job's program");
     };
   }
 
@@ -177,7 +177,7 @@ public final class ProgramCodec {
         switch (row.getKindCase()) {
           case INSTRUCTION -> fromProto(row.getInstruction());
           case EXECUTABLE -> fromProto(row.getExecutable());
-          case KIND_NOT_SET -> throw ValueCodec.newer("a job's program");
+          case KIND_NOT_SET -> throw ValueCodec.newerReleaseError("a job's program");
         };
     return plain.with(fromProto(row.getSettings()));
   }
@@ -198,7 +198,7 @@ public final class ProgramCodec {
           case CUT_UNIT_FASTA -> Cut.Unit.FASTA;
           case CUT_UNIT_FASTQ -> Cut.Unit.FASTQ;
           case CUT_UNIT_UNSPECIFIED, UNRECOGNIZED ->
-              throw ValueCodec.newer("how a job's input is cut");
+              throw ValueCodec.newerReleaseError("how a job's input is cut");
         };
     return new Program.Executable(
         row.getCommand(),
@@ -243,14 +243,14 @@ public final class ProgramCodec {
           case PRIORITY_LOW -> Priority.LOW;
           case PRIORITY_UNSPECIFIED, PRIORITY_NORMAL -> Priority.NORMAL;
           case PRIORITY_HIGH -> Priority.HIGH;
-          case UNRECOGNIZED -> throw ValueCodec.newer("a job's priority");
+          case UNRECOGNIZED -> throw ValueCodec.newerReleaseError("a job's priority");
         };
-    VolunteerUse checks = row.getVerifyAll() ? VolunteerUse.ALL : VolunteerUse.SAMPLE;
+    VolunteerUse verification = row.getVerifyAll() ? VolunteerUse.ALL : VolunteerUse.SAMPLE;
     return new JobOptions(
         fromProto(row.getLimits()),
         row.getUnsandboxed(),
         priority,
-        row.getVolunteers() ? checks : VolunteerUse.NONE,
+        row.getVolunteers() ? verification : VolunteerUse.NONE,
         sandbox(row),
         row.hasOverwrite() ? Optional.of(OutputsCodec.read(row.getOverwrite())) : Optional.empty());
   }
@@ -261,7 +261,7 @@ public final class ProgramCodec {
     }
     SandboxLevel level =
         SandboxLevel.ofLabel(row.getSandbox().getLevel())
-            .orElseThrow(() -> ValueCodec.newer("a job's sandbox level"));
+            .orElseThrow(() -> ValueCodec.newerReleaseError("a job's sandbox level"));
     return Optional.of(new JobSandbox(level, row.getSandbox().getTrusted()));
   }
 
@@ -335,7 +335,7 @@ public final class ProgramCodec {
           case FAILURE_KIND_LIMIT -> FailureKind.LIMIT;
           case FAILURE_KIND_FINAL -> FailureKind.FINAL;
           case FAILURE_KIND_UNSPECIFIED, UNRECOGNIZED ->
-              throw ValueCodec.newer("the kind of a task's failure");
+              throw ValueCodec.newerReleaseError("the kind of a task's failure");
         };
     return new TaskFailure(
         new TaskId(row.getStage(), row.getTask()),

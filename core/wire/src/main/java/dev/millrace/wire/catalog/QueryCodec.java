@@ -222,7 +222,7 @@ public final class QueryCodec {
           new CatalogQuery.GetRecord(
               message.getGetRecord().getKind(), message.getGetRecord().getKey());
       case LIST_RECORDS -> GeneralRecordCodec.read(message.getListRecords());
-      case KIND_NOT_SET -> throw ValueCodec.newer("a query");
+      case KIND_NOT_SET -> throw ValueCodec.newerReleaseError("a query");
     };
   }
 

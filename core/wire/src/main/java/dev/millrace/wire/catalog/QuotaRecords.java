@@ -42,7 +42,7 @@ public record QuotaRecords(Function<GetRecord, Optional<StoredRecord>> reader) {
   }
 
   /// Whether the usage totals cover all versions, including those that predate usage tracking.
-  public boolean counted() {
+  public boolean isCountComplete() {
     return cursor().filter(cursor -> cursor.length() == 0).isPresent();
   }
 
@@ -76,7 +76,8 @@ public record QuotaRecords(Function<GetRecord, Optional<StoredRecord>> reader) {
         SLOTS,
         account,
         OptionalLong.empty(),
-        slots.map(most -> Bytes.copyOf(SlotsRow.newBuilder().setSlots(most).build().toByteArray())),
+        slots.map(maxSlots ->
+            Bytes.copyOf(SlotsRow.newBuilder().setSlots(maxSlots).build().toByteArray())),
         0);
   }
 

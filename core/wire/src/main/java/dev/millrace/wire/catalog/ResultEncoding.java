@@ -267,12 +267,12 @@ record ResultEncoding<R>(
 
   /// @throws MillraceException CORRUPT_CATALOG if the response has another type, or HOME_VERSION
   R read(Answer answer) {
-    Answer.KindCase is = answer.getKindCase();
-    if (is == Answer.KindCase.KIND_NOT_SET) {
-      throw ValueCodec.newer("an answer");
+    Answer.KindCase actualKind = answer.getKindCase();
+    if (actualKind == Answer.KindCase.KIND_NOT_SET) {
+      throw ValueCodec.newerReleaseError("an answer");
     }
-    if (is != kind && is != Answer.KindCase.ABSENT) {
-      throw ValueCodec.corrupt("an answer is " + is + " instead of " + kind, null);
+    if (actualKind != kind && actualKind != Answer.KindCase.ABSENT) {
+      throw ValueCodec.corrupt("an answer is " + actualKind + " instead of " + kind, null);
     }
     return reader.apply(answer);
   }
@@ -280,12 +280,13 @@ record ResultEncoding<R>(
   /// Writes the version, and as many of its volume rows as fit in the response.
   private static void writeLocated(Answer.Builder answer, LocatedVersion located) {
     answer.setVersion(CallValueCodec.write(located.version()));
-    int roomBytes =
+    int remainingBytes =
         CallCodec.RESPONSE_BYTES - CallCodec.CRC_BYTES - answer.build().getSerializedSize();
     for (Volume volume : located.volumes()) {
       VolumeRow row = RowCodec.message(volume);
-      roomBytes -= CodedOutputStream.computeMessageSize(Answer.VERSION_VOLUMES_FIELD_NUMBER, row);
-      if (roomBytes < 0) {
+      remainingBytes -=
+          CodedOutputStream.computeMessageSize(Answer.VERSION_VOLUMES_FIELD_NUMBER, row);
+      if (remainingBytes < 0) {
         return;
       }
       answer.addVersionVolumes(row);

@@ -146,7 +146,7 @@ public final class RowCodec {
         switch (row.getContentCase()) {
           case INLINE -> ValueCodec.read(row.getInline());
           case MANIFEST -> new Content.Chunked(ValueCodec.read(row.getManifest()));
-          case CONTENT_NOT_SET -> throw ValueCodec.newer("a version's content");
+          case CONTENT_NOT_SET -> throw ValueCodec.newerReleaseError("a version's content");
         };
     Stored stored =
         new Stored(
@@ -213,7 +213,8 @@ public final class RowCodec {
           case VOLUME_STATE_CLOSED -> Volume.State.CLOSED;
           case VOLUME_STATE_LOST -> Volume.State.LOST;
           case VOLUME_STATE_SEALED -> Volume.State.SEALED;
-          case VOLUME_STATE_UNSPECIFIED, UNRECOGNIZED -> throw ValueCodec.newer("a volume's state");
+          case VOLUME_STATE_UNSPECIFIED, UNRECOGNIZED ->
+              throw ValueCodec.newerReleaseError("a volume's state");
         };
     List<NodeId> members = new ArrayList<>(row.getMembersCount());
     for (Id member : row.getMembersList()) {
@@ -302,7 +303,8 @@ public final class RowCodec {
       case JOB_STATE_SUCCEEDED -> JobState.SUCCEEDED;
       case JOB_STATE_FAILED -> JobState.FAILED;
       case JOB_STATE_CANCELLED -> JobState.CANCELLED;
-      case JOB_STATE_UNSPECIFIED, UNRECOGNIZED -> throw ValueCodec.newer("a job's state");
+      case JOB_STATE_UNSPECIFIED, UNRECOGNIZED ->
+          throw ValueCodec.newerReleaseError("a job's state");
     };
   }
 

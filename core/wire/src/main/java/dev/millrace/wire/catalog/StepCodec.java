@@ -69,7 +69,7 @@ public final class StepCodec {
 
   static Step read(StepRow row) {
     if (!row.getUnknownFields().asMap().isEmpty()) {
-      throw ValueCodec.newer("an option of a step");
+      throw ValueCodec.newerReleaseError("an option of a step");
     }
     return new Step(
         row.getName(),

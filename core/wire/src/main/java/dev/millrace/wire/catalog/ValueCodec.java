@@ -85,7 +85,7 @@ public final class ValueCodec {
       case REPLICATED -> new StoragePolicy.Replicated(policy.getReplicated().getCopies());
       case ERASURE ->
           new StoragePolicy.Erasure(policy.getErasure().getData(), policy.getErasure().getParity());
-      case KIND_NOT_SET -> throw newer("a storage policy");
+      case KIND_NOT_SET -> throw newerReleaseError("a storage policy");
     };
   }
 
@@ -188,7 +188,7 @@ public final class ValueCodec {
         switch (row.getContentCase()) {
           case INLINE -> read(row.getInline());
           case MANIFEST -> new Content.Chunked(read(row.getManifest()));
-          case CONTENT_NOT_SET -> throw newer("a version's content");
+          case CONTENT_NOT_SET -> throw newerReleaseError("a version's content");
         };
     return new Stored(
         row.getSizeBytes(),
@@ -216,7 +216,7 @@ public final class ValueCodec {
   }
 
   /// Returns the exception for data that only a newer release can read.
-  public static MillraceException newer(String what) {
+  public static MillraceException newerReleaseError(String what) {
     return new MillraceException(
         ErrorCode.HOME_VERSION,
         "catalog: %s was written by a newer version of Millrace: start that version or a later one"

@@ -28,7 +28,7 @@ final class MasterKeyFile {
 
   private static final Set<PosixFilePermission> OWNER_ONLY =
       PosixFilePermissions.fromString("rw-------");
-  private static final Set<PosixFilePermission> OWNERS =
+  private static final Set<PosixFilePermission> ALLOWED_PERMISSIONS =
       EnumSet.of(
           PosixFilePermission.OWNER_READ,
           PosixFilePermission.OWNER_WRITE,
@@ -39,7 +39,7 @@ final class MasterKeyFile {
   static NavigableMap<Integer, MasterKey> read(Path file) {
     try {
       Set<PosixFilePermission> mode = Files.getPosixFilePermissions(file);
-      if (!OWNERS.containsAll(mode)) {
+      if (!ALLOWED_PERMISSIONS.containsAll(mode)) {
         throw new MillraceException(
             ErrorCode.CONFIGURATION,
             "master key file %s: other users can read or change it (%s): %s"
@@ -85,21 +85,21 @@ final class MasterKeyFile {
           "master key file " + file + ": not a file: give the path of a key file");
     }
     try {
-      Path fresh =
+      Path temporary =
           // house: this temporary file is renamed to become the key file
           Files.createTempFile(
               folder, ".keys", ".new", PosixFilePermissions.asFileAttribute(OWNER_ONLY));
       try {
-        try (FileChannel channel = FileChannel.open(fresh, StandardOpenOption.WRITE)) {
+        try (FileChannel channel = FileChannel.open(temporary, StandardOpenOption.WRITE)) {
           ByteBuffer text = ByteBuffer.wrap(MasterKeyText.format(keys).getBytes(UTF_8));
           while (text.hasRemaining()) {
             channel.write(text);
           }
           channel.force(true);
         }
-        Files.move(fresh, absolute, StandardCopyOption.ATOMIC_MOVE);
+        Files.move(temporary, absolute, StandardCopyOption.ATOMIC_MOVE);
       } finally {
-        Files.deleteIfExists(fresh);
+        Files.deleteIfExists(temporary);
       }
       PrivateFile.syncName(absolute);
     } catch (IOException e) {

@@ -33,8 +33,8 @@ final class MasterKeyText {
     return text.toString();
   }
 
-  /// @param where the name of the source for messages
-  static NavigableMap<Integer, MasterKey> parse(String text, String where) {
+  /// @param sourceName the name of the source for messages
+  static NavigableMap<Integer, MasterKey> parse(String text, String sourceName) {
     NavigableMap<Integer, MasterKey> keys = new TreeMap<>();
     int lineNumber = 0;
     for (String line : text.split("\n", -1)) {
@@ -43,44 +43,46 @@ final class MasterKeyText {
       if (content.isEmpty() || content.startsWith("#")) {
         continue;
       }
-      MasterKey key = parseLine(content, where, lineNumber);
+      MasterKey key = parseLine(content, sourceName, lineNumber);
       if (keys.put(key.number(), key) != null) {
-        throw malformed(where, lineNumber, "key " + key.number() + " occurs twice");
+        throw malformed(sourceName, lineNumber, "key " + key.number() + " occurs twice");
       }
     }
     if (keys.isEmpty()) {
       throw new MillraceException(
-          ErrorCode.KEY_MISSING, where + ": no master key in it: restore it from your backup copy");
+          ErrorCode.KEY_MISSING,
+          sourceName + ": no master key in it: restore it from your backup copy");
     }
     return keys;
   }
 
-  private static MasterKey parseLine(String line, String where, int lineNumber) {
+  private static MasterKey parseLine(String line, String sourceName, int lineNumber) {
     String[] fields = line.split("\\s+", -1);
     if (fields.length != 3) {
-      throw malformed(where, lineNumber, "it needs a number, a key and a check value");
+      throw malformed(sourceName, lineNumber, "it needs a number, a key and a check value");
     }
     MasterKey key;
     try {
       int number = Integer.parseInt(fields[0]);
       byte[] value = HexFormat.of().parseHex(fields[1]);
       if (number < 1 || value.length != Primitives.KEY_BYTES) {
-        throw malformed(where, lineNumber, "a number from 1 and 64 hexadecimal digits are needed");
+        throw malformed(
+            sourceName, lineNumber, "a number from 1 and 64 hexadecimal digits are needed");
       }
       key = new MasterKey(number, value);
     } catch (IllegalArgumentException e) {
       // Don't include the cause, because its message may contain part of the key.
-      throw malformed(where, lineNumber, "a number and hexadecimal digits are needed");
+      throw malformed(sourceName, lineNumber, "a number and hexadecimal digits are needed");
     }
     if (!Text.hex(key.check().toArray()).equalsIgnoreCase(fields[2])) {
-      throw malformed(where, lineNumber, "the key does not match its check value");
+      throw malformed(sourceName, lineNumber, "the key does not match its check value");
     }
     return key;
   }
 
-  private static MillraceException malformed(String where, int lineNumber, String why) {
+  private static MillraceException malformed(String sourceName, int lineNumber, String why) {
     return new MillraceException(
         ErrorCode.CONFIGURATION,
-        where + " line " + lineNumber + ": " + why + ": restore it from your backup copy");
+        sourceName + " line " + lineNumber + ": " + why + ": restore it from your backup copy");
   }
 }

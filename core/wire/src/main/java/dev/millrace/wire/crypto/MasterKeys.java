@@ -39,7 +39,7 @@ public final class MasterKeys {
   private static final int KEY_WRAP_BYTES = DataKey.BYTES + 8;
   private static final int WRAPPED_BYTES = 1 + MasterKey.CHECK_BYTES + KEY_WRAP_BYTES;
 
-  private static final String NEXT_FOLLOWS = "next\n";
+  private static final String PREPARED_KEY_SEPARATOR = "next\n";
 
   private final Optional<Path> file;
   private final SecureRandom random;
@@ -50,7 +50,7 @@ public final class MasterKeys {
   /// The prepared key that a rotation is distributing. It can decrypt data that other nodes have
   /// encrypted with it, but this node doesn't encrypt with it yet. It is stored in a separate file
   /// next to the ring's.
-  private volatile @Nullable MasterKey next;
+  private volatile @Nullable MasterKey preparedKey;
 
   private MasterKeys(
       Optional<Path> file, SecureRandom random, NavigableMap<Integer, MasterKey> keys) {
@@ -74,7 +74,7 @@ public final class MasterKeys {
           "master key file " + file + ": it already exists: open the home that it belongs to");
     }
     NavigableMap<Integer, MasterKey> keys = new TreeMap<>();
-    keys.put(1, fresh(1, random));
+    keys.put(1, generateKey(1, random));
     MasterKeyFile.write(file, keys.values());
     return new MasterKeys(Optional.of(file), random, keys);
   }
@@ -86,7 +86,7 @@ public final class MasterKeys {
   public static MasterKeys load(Path file, SecureRandom random) {
     MasterKeys ring = new MasterKeys(Optional.of(file), random, MasterKeyFile.read(file));
     if (Files.exists(nextFile(file))) {
-      ring.next = MasterKeyFile.read(nextFile(file)).get(ring.current() + 1);
+      ring.preparedKey = MasterKeyFile.read(nextFile(file)).get(ring.current() + 1);
     }
     return ring;
   }
@@ -129,15 +129,15 @@ public final class MasterKeys {
   /// @return its number
   /// @throws MillraceException CONFIGURATION when the ring came from the environment
   public synchronized int addKey() {
-    return add(fresh(current() + 1, random));
+    return add(generateKey(current() + 1, random));
   }
 
   /// Durably makes the prepared key the current one, if it has this fingerprint.
   ///
   /// @return whether the ring has changed
-  public synchronized boolean usePrepared(KeyFingerprint mark) {
-    MasterKey prepared = next;
-    if (prepared == null || !markOf(prepared).equals(mark)) {
+  public synchronized boolean usePrepared(KeyFingerprint fingerprint) {
+    MasterKey prepared = preparedKey;
+    if (prepared == null || !fingerprintOf(prepared).equals(fingerprint)) {
       return false;
     }
     add(prepared);
@@ -157,9 +157,9 @@ public final class MasterKeys {
   ///
   /// @throws MillraceException CONFIGURATION if the ring came from the environment
   public synchronized KeyFingerprint prepareKey() {
-    MasterKey key = fresh(current() + 1, random);
+    MasterKey key = generateKey(current() + 1, random);
     prepare(key);
-    return markOf(key);
+    return fingerprintOf(key);
   }
 
   /// Exports the keys **in the clear**, without the prepared key.
@@ -169,10 +169,12 @@ public final class MasterKeys {
 
   /// The keys and the prepared key **in the clear**, for [#adopt] at another node.
   public synchronized Bytes export() {
-    MasterKey prepared = next;
+    MasterKey prepared = preparedKey;
     String text =
         MasterKeyText.format(keys.values())
-            + (prepared == null ? "" : NEXT_FOLLOWS + MasterKeyText.format(List.of(prepared)));
+            + (prepared == null
+                ? ""
+                : PREPARED_KEY_SEPARATOR + MasterKeyText.format(List.of(prepared)));
     return Bytes.copyOf(text.getBytes(StandardCharsets.UTF_8));
   }
 
@@ -198,7 +200,8 @@ public final class MasterKeys {
   /// @throws MillraceException KEY_WRONG if the rings have different keys under the same number
   public synchronized void adopt(Bytes exported) {
     String where = "master keys of the cluster";
-    String[] parts = new String(exported.toArray(), StandardCharsets.UTF_8).split(NEXT_FOLLOWS, 2);
+    String[] parts =
+        new String(exported.toArray(), StandardCharsets.UTF_8).split(PREPARED_KEY_SEPARATOR, 2);
     NavigableMap<Integer, MasterKey> all = MasterKeyText.parse(parts[0], where);
     for (MasterKey own : keys.values()) {
       MasterKey other = all.put(own.number(), own);
@@ -221,13 +224,13 @@ public final class MasterKeys {
 
   private void prepare(MasterKey key) {
     MasterKeyFile.write(nextFile(changeableFile()), List.of(key));
-    next = key;
+    preparedKey = key;
   }
 
   private void replace(NavigableMap<Integer, MasterKey> more) {
     MasterKeyFile.write(changeableFile(), more.values());
     keys = more;
-    next = null;
+    preparedKey = null;
   }
 
   private Path changeableFile() {
@@ -257,10 +260,10 @@ public final class MasterKeys {
 
   /// Returns the fingerprint of the current key.
   public KeyFingerprint mark() {
-    return markOf(currentKey());
+    return fingerprintOf(currentKey());
   }
 
-  private static KeyFingerprint markOf(MasterKey key) {
+  private static KeyFingerprint fingerprintOf(MasterKey key) {
     return new KeyFingerprint(key.number(), key.check());
   }
 
@@ -324,15 +327,15 @@ public final class MasterKeys {
   }
 
   /// Whether the ring has this key, which may be the prepared one.
-  public boolean has(KeyFingerprint mark) {
-    MasterKey prepared = next; // read first: it is cleared once it is in the ring
+  public boolean has(KeyFingerprint fingerprint) {
+    MasterKey prepared = preparedKey; // read first: it is cleared once it is in the ring
     return Stream.concat(Stream.ofNullable(prepared), keys.values().stream())
-        .anyMatch(key -> markOf(key).equals(mark));
+        .anyMatch(key -> fingerprintOf(key).equals(fingerprint));
   }
 
   /// Whether two rings come from one store.
   public boolean sharesKeyWith(MasterKeys other) {
-    return keys.values().stream().map(MasterKeys::markOf).anyMatch(other::has);
+    return keys.values().stream().map(MasterKeys::fingerprintOf).anyMatch(other::has);
   }
 
   /// Wraps the same data key with the current master key.
@@ -356,7 +359,7 @@ public final class MasterKeys {
   }
 
   MasterKey find(int number) {
-    MasterKey prepared = next; // read first: it is cleared once it is in the ring
+    MasterKey prepared = preparedKey; // read first: it is cleared once it is in the ring
     MasterKey master = keys.get(number);
     if (master == null && prepared != null && prepared.number() == number) {
       master = prepared;
@@ -381,7 +384,7 @@ public final class MasterKeys {
     return master;
   }
 
-  private static MasterKey fresh(int number, SecureRandom random) {
+  private static MasterKey generateKey(int number, SecureRandom random) {
     byte[] value = new byte[Primitives.KEY_BYTES];
     random.nextBytes(value);
     return new MasterKey(number, value);

@@ -99,8 +99,8 @@ final class Primitives {
   /// fails is not reused. Ciphers are pooled because every small get unwraps a key, and creating a
   /// cipher took as long as the unwrapping.
   static <T> T keyWrap(CipherUse<T> use) throws GeneralSecurityException {
-    Cipher waiting = KEY_WRAPS.poll();
-    Cipher cipher = waiting != null ? waiting : cipher(KEY_WRAP, ProviderCache.KEY_WRAP_PROVIDER);
+    Cipher pooled = KEY_WRAPS.poll();
+    Cipher cipher = pooled != null ? pooled : cipher(KEY_WRAP, ProviderCache.KEY_WRAP_PROVIDER);
     T result = use.with(cipher);
     var _ = KEY_WRAPS.offer(cipher);
     return result;

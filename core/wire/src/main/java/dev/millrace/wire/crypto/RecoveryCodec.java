@@ -179,8 +179,8 @@ public final class RecoveryCodec {
     long offset = in.getLong();
     int flags = in.get();
     int masterKeyNumber = in.getInt();
-    BucketName bucket = new BucketName(new String(take(in), UTF_8));
-    ObjectKey key = new ObjectKey(new String(take(in), UTF_8));
+    BucketName bucket = new BucketName(new String(readLengthPrefixed(in), UTF_8));
+    ObjectKey key = new ObjectKey(new String(readLengthPrefixed(in), UTF_8));
     return new RecoveryHeader(
         bucket,
         key,
@@ -190,7 +190,7 @@ public final class RecoveryCodec {
         offset,
         (flags & LAST_EXTENT) != 0,
         (flags & LAST_PIECE) != 0,
-        new WrappedKey(masterKeyNumber, Bytes.copyOf(take(in))));
+        new WrappedKey(masterKeyNumber, Bytes.copyOf(readLengthPrefixed(in))));
   }
 
   private static void put(ByteBuffer out, byte[] value) {
@@ -198,7 +198,7 @@ public final class RecoveryCodec {
     out.putShort((short) value.length).put(value);
   }
 
-  private static byte[] take(ByteBuffer in) {
+  private static byte[] readLengthPrefixed(ByteBuffer in) {
     int length = Short.toUnsignedInt(in.getShort());
     if (length > in.remaining()) {
       throw new BufferUnderflowException();

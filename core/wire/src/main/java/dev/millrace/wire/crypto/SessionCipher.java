@@ -23,11 +23,11 @@ import javax.crypto.spec.GCMParameterSpec;
 public final class SessionCipher {
   private static final int TAG_BYTES = Primitives.TAG_BITS / Byte.SIZE;
 
-  private final byte[] session;
+  private final byte[] sessionKey;
 
-  /// @param session the session key that [HeartbeatSessionKey] derives
-  public SessionCipher(SecretKey session) {
-    this.session = session.getEncoded();
+  /// @param sessionKey the session key that [HeartbeatSessionKey] derives
+  public SessionCipher(SecretKey sessionKey) {
+    this.sessionKey = sessionKey.getEncoded();
   }
 
   public Bytes encrypt(JobId job, byte[] plain, SecureRandom random) {
@@ -64,7 +64,8 @@ public final class SessionCipher {
     Cipher cipher = Primitives.gcm();
     cipher.init(
         mode,
-        Primitives.derive(session, "millrace job keys v1", job.value().high(), job.value().low()),
+        Primitives.derive(
+            sessionKey, "millrace job keys v1", job.value().high(), job.value().low()),
         new GCMParameterSpec(Primitives.TAG_BITS, nonceFirst, 0, Primitives.NONCE_BYTES));
     return cipher;
   }

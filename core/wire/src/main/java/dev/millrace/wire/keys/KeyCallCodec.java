@@ -118,13 +118,13 @@ final class KeyCallCodec {
     return ValueCodec.write(new Id128(chunk.volumeNumber(), chunk.local()));
   }
 
-  static KeyMessages.After after(Optional<TaskId> after) {
+  static KeyMessages.After writeAfter(Optional<TaskId> after) {
     var message = KeyMessages.After.newBuilder();
     after.ifPresent(task -> message.setTask(write(task)));
     return message.build();
   }
 
-  static KeyMessages.FoundVolume found(Optional<Volume> found) {
+  static KeyMessages.FoundVolume writeFoundVolume(Optional<Volume> found) {
     var message = KeyMessages.FoundVolume.newBuilder();
     found.ifPresent(volume -> message.setVolume(RowCodec.message(volume)));
     return message.build();

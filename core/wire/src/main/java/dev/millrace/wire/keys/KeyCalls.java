@@ -107,7 +107,10 @@ public final class KeyCalls {
           Service.TASK_DATA,
           "volume-row",
           NUMBER,
-          Codec.of(KeyMessages.FoundVolume.parser(), KeyCallCodec::found, KeyCallCodec::read));
+          Codec.of(
+              KeyMessages.FoundVolume.parser(),
+              KeyCallCodec::writeFoundVolume,
+              KeyCallCodec::read));
 
   /// Asks whether a version that a worker has cached still exists. Returns 1 if so, and 0
   /// otherwise. Since release 0.4.
@@ -134,7 +137,7 @@ public final class KeyCalls {
   public static final Procedure<Permitted<Optional<TaskId>>, Page<TaskResult>> RESULTS =
       permitted(
           "results",
-          Codec.of(KeyMessages.After.parser(), KeyCallCodec::after, KeyCallCodec::read),
+          Codec.of(KeyMessages.After.parser(), KeyCallCodec::writeAfter, KeyCallCodec::read),
           Codec.of(KeyMessages.Results.parser(), KeyCallCodec::write, KeyCallCodec::read));
 
   /// Returns the keys for a new version in the logs bucket, including one new data key.

@@ -15,7 +15,7 @@ import java.util.List;
 public record Certificates(Bytes root, Bytes masters, List<Bytes> chain, Bytes secrets) {
   /// The codec for storing the certificates in a file, with a checksum.
   public static final Codec<Certificates> FILE =
-      MemberCodec.checked(
+      MemberCodec.withChecksum(
           Codec.of(MemberProto.Certificates.parser(), Certificates::message, Certificates::read));
 
   public Certificates {

@@ -16,10 +16,10 @@ public record ControlExchange<Q, A>(
     MessageType requestType, Codec<Q> requests, MessageType responseType, Codec<A> responses) {
   /// Sends a request and decodes its response.
   ///
-  /// @param carrier sends a message and waits for the response
-  public A call(Q request, UnaryOperator<Message> carrier) {
+  /// @param transport sends a message and waits for the response
+  public A call(Q request, UnaryOperator<Message> transport) {
     return responses.read(
-        carrier
+        transport
             .apply(Message.of(requestType, Bytes.copyOf(requests.write(request))))
             .body()
             .toArray());

@@ -25,7 +25,7 @@ public record JoinToken(
   private static final String PREFIX = "mrj1:";
 
   private static final Codec<JoinToken> CODEC =
-      MemberCodec.checked(
+      MemberCodec.withChecksum(
           Codec.of(MemberProto.JoinToken.parser(), JoinToken::message, JoinToken::read));
 
   /// The control port of a master.

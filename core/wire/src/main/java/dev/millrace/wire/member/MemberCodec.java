@@ -186,7 +186,7 @@ final class MemberCodec {
 
   /// Wraps a codec so that its bytes are preceded by their little-endian CRC32C. This is for data
   /// that is stored in a file or typed by a user.
-  static <T> Codec<T> checked(Codec<T> plain) {
+  static <T> Codec<T> withChecksum(Codec<T> plain) {
     return new Codec<>(
         value -> {
           byte[] bytes = plain.write(value);

@@ -11,7 +11,7 @@ import dev.millrace.wire.proto.MemberProto;
 /// @param tlsPrivate in PKCS #8
 public record NodeKeys(Bytes curvePublic, Bytes curveSecret, Bytes tlsPublic, Bytes tlsPrivate) {
   public static final Codec<NodeKeys> FILE =
-      MemberCodec.checked(
+      MemberCodec.withChecksum(
           Codec.of(MemberProto.NodeKeys.parser(), NodeKeys::message, NodeKeys::read));
 
   private MemberProto.NodeKeys message() {

@@ -17,7 +17,7 @@ public record NodeStart(int generation, Bytes nonce, boolean granted) {
 
   /// The encoding has a fixed length, so that the file can be overwritten on a full disk.
   public static final Codec<NodeStart> FILE =
-      MemberCodec.checked(
+      MemberCodec.withChecksum(
           Codec.of(MemberProto.Start.parser(), NodeStart::message, NodeStart::read));
 
   public NodeStart {

@@ -29,7 +29,7 @@ public record Probe(
     Bytes keyId) {
   /// The maximum number of broken connections that fit in a message. A node discovers any others by
   /// trying them.
-  private static final int MAX_CUTS = 512;
+  private static final int MAX_BROKEN_CONNECTIONS = 512;
 
   public static final ControlExchange<Probe, Report> EXCHANGE =
       new ControlExchange<>(
@@ -77,7 +77,7 @@ public record Probe(
     partitions.hung().forEach(node -> message.addHung(ValueCodec.write(node.value())));
     for (NodeId from : partitions.unreachable().keySet()) {
       partitions.of(from).stream()
-          .limit(MAX_CUTS - message.getCutsCount())
+          .limit(MAX_BROKEN_CONNECTIONS - message.getCutsCount())
           .forEach(to ->
               message
                   .addCutsBuilder()

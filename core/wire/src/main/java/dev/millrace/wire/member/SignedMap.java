@@ -31,24 +31,24 @@ import java.util.stream.Stream;
 ///
 /// @param entries the encoded members
 public record SignedMap(Bytes head, Bytes signature, List<Bytes> entries) {
-  public static final int MEMBERS = 1024;
+  public static final int MAX_MEMBERS = 1024;
 
   /// The largest size of all entries together.
-  public static final int MAP_BYTES = 256 * 1024;
+  public static final int MAX_MAP_BYTES = 256 * 1024;
 
-  public static final int ENTRY_BYTES = 2048;
+  public static final int MAX_ENTRY_BYTES = 2048;
 
   /// The largest size of the entries in one message. The head of the largest map takes 19 KiB more.
   private static final int PART_BYTES = 40 * 1024;
 
   /// The maximum number of messages needed to transfer a map.
-  public static final int PARTS = Math.ceilDiv(MAP_BYTES, PART_BYTES - ENTRY_BYTES);
+  public static final int MAX_PARTS = Math.ceilDiv(MAX_MAP_BYTES, PART_BYTES - MAX_ENTRY_BYTES);
 
   private static final int DIGEST_BYTES = 16;
 
   static {
     Check.that(
-        PART_BYTES + MEMBERS * DIGEST_BYTES < Message.BODY_BYTES,
+        PART_BYTES + MAX_MEMBERS * DIGEST_BYTES < Message.BODY_BYTES,
         "a part and the head fit a message");
   }
 
@@ -70,7 +70,7 @@ public record SignedMap(Bytes head, Bytes signature, List<Bytes> entries) {
                   ValueCodec.read(message.getSignature()),
                   MemberCodec.readAll(message.getEntriesList())));
 
-  public static final Codec<SignedMap> FILE = MemberCodec.checked(CODEC);
+  public static final Codec<SignedMap> FILE = MemberCodec.withChecksum(CODEC);
 
   /// Fetches the map. The request contains the caller's [#digests], and the response is the map
   /// [#without] those entries.
@@ -134,11 +134,11 @@ public record SignedMap(Bytes head, Bytes signature, List<Bytes> entries) {
   /// digests.
   public SignedMap without(Set<Bytes> digests) {
     List<Bytes> part = new ArrayList<>();
-    int room = PART_BYTES;
+    int remainingBytes = PART_BYTES;
     for (Bytes entry : entries) {
-      if (entry.length() <= room && !digests.contains(digest(entry))) {
+      if (entry.length() <= remainingBytes && !digests.contains(digest(entry))) {
         part.add(entry);
-        room -= entry.length();
+        remainingBytes -= entry.length();
       }
     }
     return new SignedMap(head, signature, part);
@@ -149,9 +149,9 @@ public record SignedMap(Bytes head, Bytes signature, List<Bytes> entries) {
     Map<Bytes, Bytes> known = new HashMap<>();
     Stream.concat(entries.stream(), others.stream())
         .forEach(entry -> known.put(digest(entry), entry));
-    List<Bytes> named = MemberCodec.readAll(HEAD.read(head.toArray()).getDigestsList());
+    List<Bytes> listedDigests = MemberCodec.readAll(HEAD.read(head.toArray()).getDigestsList());
     return new SignedMap(
-        head, signature, named.stream().map(known::get).filter(Objects::nonNull).toList());
+        head, signature, listedDigests.stream().map(known::get).filter(Objects::nonNull).toList());
   }
 
   /// Decodes the map. The caller must verify the signature.

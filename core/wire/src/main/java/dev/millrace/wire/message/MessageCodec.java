@@ -67,16 +67,16 @@ public final class MessageCodec {
     ByteBuffer header = littleEndian(frames.get(0));
     int number = Byte.toUnsignedInt(header.get());
     NodeId sender = new NodeId(id(header.position(Long.BYTES)));
-    ByteBuffer second = littleEndian(frames.get(1));
+    ByteBuffer callFrame = littleEndian(frames.get(1));
     Call call =
         new Call(
-            second.getLong(),
-            second.getLong(),
-            Math.max(0, second.getInt()),
-            second.getLong(Call.BYTES - 2 * Long.BYTES),
-            second.getLong(Call.BYTES - Long.BYTES));
+            callFrame.getLong(),
+            callFrame.getLong(),
+            Math.max(0, callFrame.getInt()),
+            callFrame.getLong(Call.BYTES - 2 * Long.BYTES),
+            callFrame.getLong(Call.BYTES - Long.BYTES));
     MessageType type = MessageType.ofNumber(number);
-    int version = Short.toUnsignedInt(second.getShort());
+    int version = Short.toUnsignedInt(callFrame.getShort());
     if (type == null || version != Call.VERSION) {
       return new Envelope.Refused(
           sender,
@@ -86,7 +86,7 @@ public final class MessageCodec {
               "message of type %d in version %d of the protocol: unknown to this node: update the older node"
                   .formatted(number, version)));
     }
-    String damage = damage(type, header, frames);
+    String damage = findDefect(type, header, frames);
     return damage == null
         ? new Envelope.Valid(
             sender,
@@ -99,7 +99,8 @@ public final class MessageCodec {
             new MillraceException(ErrorCode.BAD_INPUT, "message " + type + ": " + damage));
   }
 
-  private static @Nullable String damage(MessageType type, ByteBuffer header, List<byte[]> frames) {
+  private static @Nullable String findDefect(
+      MessageType type, ByteBuffer header, List<byte[]> frames) {
     if (header.capacity() != type.headerBytes()) {
       return "a header of " + header.capacity() + " bytes, not " + type.headerBytes();
     } else if (header.getLong(LENGTH_OFFSET) != header.capacity()) {

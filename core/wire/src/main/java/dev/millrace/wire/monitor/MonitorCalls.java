@@ -29,10 +29,10 @@ public final class MonitorCalls {
               MonitorReport.parser(),
               report ->
                   MonitorReport.newBuilder()
-                      .setTable(row(report.table()))
+                      .setTable(writeTable(report.table()))
                       .setStartedUnder(report.startedUnder())
                       .build(),
-              message -> new Report(table(message.getTable()), message.getStartedUnder())),
+              message -> new Report(readTable(message.getTable()), message.getStartedUnder())),
           Codec.of(MonitorList.parser(), MonitorCalls::list, MonitorCalls::statuses));
 
   /// Requests the exclusive right to restart a machine's monitor. Fails with PRECONDITION_FAILED if
@@ -66,7 +66,7 @@ public final class MonitorCalls {
           .setMachine(monitor.machine())
           .setHost(monitor.host())
           .setState(monitor.state().toString())
-          .setTable(row(monitor.table()));
+          .setTable(writeTable(monitor.table()));
     }
     return list.build();
   }
@@ -78,11 +78,11 @@ public final class MonitorCalls {
                 entry.getMachine(),
                 entry.getHost(),
                 MonitorStatus.State.parse(entry.getState()),
-                table(entry.getTable())))
+                readTable(entry.getTable())))
         .toList();
   }
 
-  private static ProcessTableRow row(ProcessTable table) {
+  private static ProcessTableRow writeTable(ProcessTable table) {
     ProcessTableRow.Builder row = ProcessTableRow.newBuilder().setPid(table.pid());
     for (ProcessTable.Entry entry : table.processes()) {
       row.addProcessesBuilder()
@@ -95,7 +95,7 @@ public final class MonitorCalls {
     return row.build();
   }
 
-  private static ProcessTable table(ProcessTableRow row) {
+  private static ProcessTable readTable(ProcessTableRow row) {
     return new ProcessTable(
         row.getPid(),
         row.getProcessesList().stream()

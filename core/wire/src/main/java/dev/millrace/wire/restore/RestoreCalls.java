@@ -83,7 +83,7 @@ public final class RestoreCalls {
           Service.BULK_ORDERS,
           "restore-chunk",
           CHUNK_ID,
-          Codec.of(RestoreChunk.parser(), RestoreCalls::whole, RestoreCalls::encrypted));
+          Codec.of(RestoreChunk.parser(), RestoreCalls::writeChunk, RestoreCalls::encrypted));
 
   /// What a node knows about its cluster.
   ///
@@ -129,7 +129,7 @@ public final class RestoreCalls {
         Bytes.copyOf(message.getRecovery().toByteArray()));
   }
 
-  private static RestoreChunk whole(EncryptedChunk chunk) {
+  private static RestoreChunk writeChunk(EncryptedChunk chunk) {
     return header(new ChunkInfo(chunk.id(), chunk.plainBytes(), chunk.recovery()))
         .setFrames(ByteString.copyFrom(chunk.buffer(), 0, chunk.encryptedBytes()))
         .build();

@@ -32,26 +32,26 @@ public final class FileTable {
   private static final byte FORMAT = 1;
   private static final int ID_BYTES = 16;
   private static final int MD5_BYTES = 16;
-  private static final int NUMBER_BYTES = 9;
+  private static final int MAX_VARINT_BYTES = 9;
   private static final HexFormat HEX = HexFormat.of();
 
   /// The largest size of an empty table.
-  public static final int HEAD_BYTES = 1 + NUMBER_BYTES;
+  public static final int HEAD_BYTES = 1 + MAX_VARINT_BYTES;
 
   private FileTable() {}
 
   /// The size of a file's entry.
   public static int sizeBytes(TaskFile file) {
     int name = file.name().getBytes(UTF_8).length;
-    return numberBytes(name)
+    return varintBytes(name)
         + name
         + ID_BYTES
-        + numberBytes(file.sizeBytes())
+        + varintBytes(file.sizeBytes())
         + MD5_BYTES
-        + numberBytes(file.extents());
+        + varintBytes(file.extents());
   }
 
-  private static int numberBytes(long number) {
+  private static int varintBytes(long number) {
     int bytes = 1;
     for (long rest = number >>> 7; rest != 0; rest >>>= 7) {
       bytes++;
@@ -97,7 +97,7 @@ public final class FileTable {
       if (in.get() != FORMAT) {
         throw unreadable(new IllegalArgumentException("unknown format"));
       }
-      long count = number(in);
+      long count = readVarint(in);
       List<TaskFile> files = new ArrayList<>();
       for (long i = 0; i < count; i++) {
         files.add(file(in));
@@ -112,11 +112,11 @@ public final class FileTable {
   }
 
   private static TaskFile file(ByteBuffer in) throws CharacterCodingException {
-    byte[] name = bytes(in, number(in));
+    byte[] name = bytes(in, readVarint(in));
     VersionId version = new VersionId(new Id128(in.getLong(), in.getLong()));
-    long size = number(in);
+    long size = readVarint(in);
     String md5 = HEX.formatHex(bytes(in, MD5_BYTES));
-    long extents = number(in);
+    long extents = readVarint(in);
     if (extents > Integer.MAX_VALUE) {
       throw new BufferUnderflowException();
     }
@@ -133,9 +133,9 @@ public final class FileTable {
     return bytes;
   }
 
-  private static long number(ByteBuffer in) {
+  private static long readVarint(ByteBuffer in) {
     long number = 0;
-    for (int i = 0; i < NUMBER_BYTES; i++) {
+    for (int i = 0; i < MAX_VARINT_BYTES; i++) {
       byte next = in.get();
       number |= (next & 0x7fL) << (7 * i);
       if (next >= 0) {

@@ -102,7 +102,7 @@ public final class ChunkSet {
   }
 
   /// The chunks that are in both sets.
-  public ChunkSet within(ChunkSet other) {
+  public ChunkSet intersection(ChunkSet other) {
     return filter(other::contains);
   }
 
@@ -138,12 +138,13 @@ public final class ChunkSet {
   }
 
   /// The [#hashes] of the buckets that are not empty.
-  public Set<Long> marks() {
+  public Set<Long> bucketFingerprints() {
     return hashes().stream().filter(hash -> hash != 0).collect(Collectors.toUnmodifiableSet());
   }
 
-  /// Returns the chunks in the buckets that are unchanged from the set that had these [#marks].
-  public ChunkSet marked(Set<Long> marks) {
+  /// Returns the chunks in the buckets that are unchanged from the set that had these
+  /// [#bucketFingerprints].
+  public ChunkSet unchangedSince(Set<Long> marks) {
     List<Long> own = hashes();
     return filter(local -> marks.contains(own.get(bucket(local))));
   }

@@ -93,12 +93,12 @@ public final class IndexCodec {
       long number = in.getLong();
       long nonce = in.getLong();
       long length = in.getLong();
-      long kinds = in.getLong();
-      if (kinds < 0 || kinds > in.remaining() / TOMBSTONES_BYTES) {
+      long tombstoneTargetCount = in.getLong();
+      if (tombstoneTargetCount < 0 || tombstoneTargetCount > in.remaining() / TOMBSTONES_BYTES) {
         return null;
       }
       Map<Long, Integer> tombstones = new TreeMap<>();
-      for (long k = 0; k < kinds; k++) {
+      for (long k = 0; k < tombstoneTargetCount; k++) {
         tombstones.put(in.getLong(), (int) in.getLong());
       }
       segments[i] = new SegmentState(number, nonce, length, tombstones);

@@ -18,14 +18,14 @@ public final class IndexPage {
   public static final int BYTES = 4096;
   public static final int ENTRIES = 127;
 
-  private static final int NONCE = ENTRIES * IndexEntry.BYTES;
-  private static final int NUMBER = NONCE + Long.BYTES;
-  private static final int CRC = BYTES - Integer.BYTES;
+  private static final int NONCE_OFFSET = ENTRIES * IndexEntry.BYTES;
+  private static final int NUMBER_OFFSET = NONCE_OFFSET + Long.BYTES;
+  private static final int CRC_OFFSET = BYTES - Integer.BYTES;
 
   private IndexPage() {}
 
   private static int crc(ByteBuffer pages, int start) {
-    return Crc.of(pages.array(), pages.arrayOffset() + start, CRC);
+    return Crc.of(pages.array(), pages.arrayOffset() + start, CRC_OFFSET);
   }
 
   /// The number of pages of a run.
@@ -39,15 +39,15 @@ public final class IndexPage {
   public static void finish(ByteBuffer out, long nonce, long number) {
     int start = out.position() & -BYTES;
     out.put(new byte[start + BYTES - out.position()]);
-    out.putLong(start + NONCE, nonce).putLong(start + NUMBER, number);
-    out.putInt(start + CRC, crc(out, start));
+    out.putLong(start + NONCE_OFFSET, nonce).putLong(start + NUMBER_OFFSET, number);
+    out.putInt(start + CRC_OFFSET, crc(out, start));
   }
 
   /// Whether the page at `start` of a little-endian heap buffer has a valid checksum, and the
   /// expected run nonce and page number.
   public static boolean isIntact(ByteBuffer in, int start, long nonce, long number) {
-    return in.getInt(start + CRC) == crc(in, start)
-        && in.getLong(start + NONCE) == nonce
-        && in.getLong(start + NUMBER) == number;
+    return in.getInt(start + CRC_OFFSET) == crc(in, start)
+        && in.getLong(start + NONCE_OFFSET) == nonce
+        && in.getLong(start + NUMBER_OFFSET) == number;
   }
 }

@@ -17,7 +17,8 @@ import java.util.Set;
 public record OrphanNote(long lineage, List<Entry> entries) {
   /// Chunks of one volume that have been unreferenced for at least `age`.
   ///
-  /// @param marks hashes that identify the chunks in place of their ids; see [ChunkSet#marks]
+  /// @param marks hashes that identify the chunks in place of their ids; see
+  ///   [ChunkSet#bucketFingerprints]
   public record Entry(VolumeId volume, Duration age, Set<Long> marks) {
     public Entry {
       marks = Set.copyOf(marks);

@@ -190,7 +190,7 @@ public final class RecordCodec {
   private static Decoded<RecordHeader> decodeCopy(byte[] bytes, int at, ExpectedPosition expected) {
     int magicBits = Long.bitCount((long) LONG.get(bytes, at) ^ MAGIC);
     if (magicBits > MAGIC_BITS_MAY_DIFFER) {
-      return blank(bytes, at, HEADER_BYTES)
+      return isAllZeros(bytes, at, HEADER_BYTES)
           ? new Decoded.Blank<>()
           : new Decoded.Damaged<>("magic: no record starts here", null);
     }
@@ -206,22 +206,22 @@ public final class RecordCodec {
 
   /// Finds the single damaged byte, or names a field with an impossible value.
   private static Decoded<RecordHeader> diagnose(byte[] header, ExpectedPosition expected) {
-    byte[] trial = header.clone();
+    byte[] corrected = header.clone();
     int stored = (int) INT.get(header, CRC_OFFSET);
     int computed = Crc.of(header, 0, CRC_OFFSET);
     int index = -1;
     if (plausibleChecksumDamage(stored, computed)) {
       index = CRC_OFFSET;
     } else {
-      index = Crc.correctByte(trial, 0, CRC_OFFSET, stored);
+      index = Crc.correctByte(corrected, 0, CRC_OFFSET, stored);
     }
-    if (index >= 0 && firstWrongField(trial, expected) == null) {
+    if (index >= 0 && firstWrongField(corrected, expected) == null) {
       String what =
           index == CRC_OFFSET
               ? "header checksum: stored %08x, computed %08x".formatted(stored, computed)
               : "%s: byte %d is %02x, was %02x"
-                  .formatted(Field.nameAt(LAYOUT, index), index, header[index], trial[index]);
-      return new Decoded.Damaged<>(what, parse(trial));
+                  .formatted(Field.nameAt(LAYOUT, index), index, header[index], corrected[index]);
+      return new Decoded.Damaged<>(what, parse(corrected));
     }
     String wrong = firstWrongField(header, expected);
     return new Decoded.Damaged<>(
@@ -261,7 +261,7 @@ public final class RecordCodec {
       return "offset: " + offset + ", but the record is at " + expected.offset();
     } else if (volume != expected.volumeNumber()) {
       return "volume number: " + Text.hex(volume) + ", not " + Text.hex(expected.volumeNumber());
-    } else if (!blank(header, 104, 12)) {
+    } else if (!isAllZeros(header, 104, 12)) {
       return "reserved bytes: not zero";
     }
     return switch (kind) {
@@ -312,7 +312,7 @@ public final class RecordCodec {
     };
   }
 
-  private static boolean blank(byte[] bytes, int at, int length) {
+  private static boolean isAllZeros(byte[] bytes, int at, int length) {
     for (int i = at; i < at + length; i++) {
       if (bytes[i] != 0) {
         return false;

@@ -71,6 +71,7 @@ public final class VolumeCalls {
   /// Orders a node to close a volume to writes.
   public static final Procedure<Fenced<ChunkSelection>, Done> FENCE =
       order(Service.ORDERS, "fence-volume", SUBJECT, Codec.NOTHING);
+
   public static final Procedure<Fenced<ChunkSelection>, Done> DROP =
       order(Service.BULK_ORDERS, "drop-volume", SUBJECT, Codec.NOTHING);
   public static final Procedure<Fenced<ChunkSelection>, Done> FREE =

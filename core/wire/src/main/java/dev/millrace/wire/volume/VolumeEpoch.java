@@ -19,7 +19,7 @@ import java.util.Optional;
 /// @param open whether the volume accepts writes that carry this epoch
 public record VolumeEpoch(long number, boolean open) {
   /// The epoch of a volume that has no `epoch` file, because it predates epochs.
-  public static final VolumeEpoch UNCOUNTED = new VolumeEpoch(0, true);
+  public static final VolumeEpoch BEFORE_EPOCHS = new VolumeEpoch(0, true);
 
   public static final int ENCODED_BYTES = 24;
 
@@ -40,11 +40,11 @@ public record VolumeEpoch(long number, boolean open) {
   /// Reads the file's bytes; empty when they are not as [#encode] writes them.
   public static Optional<VolumeEpoch> decode(byte[] bytes) {
     ByteBuffer in = ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
-    boolean whole =
+    boolean intact =
         bytes.length == ENCODED_BYTES
             && in.getLong(0) == MAGIC
             && in.getInt(CRC_OFFSET) == Crc.of(bytes, 0, CRC_OFFSET);
-    return whole
+    return intact
         ? Optional.of(new VolumeEpoch(in.getLong(8), in.getInt(16) == 1))
         : Optional.empty();
   }

@@ -11,9 +11,9 @@ import java.util.List;
 /// @param stored the local volume id under which the node stores it
 public record VolumePart(NodeId node, VolumeId stored) {
   /// The parts of a volume's members, in their order.
-  public static List<VolumePart> of(Volume row) {
-    return row.members().stream()
-        .map(member -> new VolumePart(member, row.storedAs(member)))
+  public static List<VolumePart> of(Volume volume) {
+    return volume.members().stream()
+        .map(member -> new VolumePart(member, volume.storedAs(member)))
         .toList();
   }
 }

@@ -30,7 +30,7 @@ public final class ClientCodec {
   /// even as JSON.
   public static final int OPTION_CHARS = 8192;
 
-  private static final int OPTIONS = 32;
+  private static final int MAX_OPTIONS = 32;
   private static final int DESCRIPTION_CHARS = 200;
 
   private static final int IDLE = 1;
@@ -60,7 +60,7 @@ public final class ClientCodec {
   }
 
   private static ClientRequest transfer(VersionId file, ForeignProto.Transfer body) {
-    int credit = (int) within("credit", body.getCredit(), 1, ClientRequest.CREDIT);
+    int credit = (int) requireInRange("credit", body.getCredit(), 1, ClientRequest.CREDIT);
     JobId job = new JobId(file.value());
     return switch (body.getWhatCase()) {
       case FETCH -> {
@@ -124,12 +124,12 @@ public final class ClientCodec {
                   "split '" + Text.printable(offer.getSplit()) + "': not bytes, lines or files");
         };
     List<Option> options = offer.getOptionsList().stream().map(ClientCodec::option).toList();
-    if (options.size() > OPTIONS
+    if (options.size() > MAX_OPTIONS
         || options.stream().map(Option::name).distinct().count() < options.size()) {
-      throw invalid("options: more than " + OPTIONS + ", or two with the same name");
+      throw invalid("options: more than " + MAX_OPTIONS + ", or two with the same name");
     }
     return new ClientRequest.Idle(
-        (int) within("version", offer.getVersion(), 1, Integer.MAX_VALUE),
+        (int) requireInRange("version", offer.getVersion(), 1, Integer.MAX_VALUE),
         split,
         Text.printable(offer.getDescription(), DESCRIPTION_CHARS),
         options);
@@ -154,10 +154,10 @@ public final class ClientCodec {
   }
 
   private static long count(String field, long value) {
-    return within(field, value, 0, Long.MAX_VALUE);
+    return requireInRange(field, value, 0, Long.MAX_VALUE);
   }
 
-  private static long within(String field, long value, long least, long most) {
+  private static long requireInRange(String field, long value, long least, long most) {
     if (value < least || value > most) {
       throw invalid(field + " " + value + ": outside the range " + least + " to " + most);
     }

@@ -47,11 +47,11 @@ public final class AccessCommand implements Command {
 
   @Override
   public void run(Arguments arguments, Session session) {
-    Optional<String> place = arguments.optionalWord(0);
+    Optional<String> location = arguments.optionalWord(0);
     Optional<String> user = arguments.value("--user");
-    Optional<String> end = arguments.value("--end");
+    Optional<String> idToRevoke = arguments.value("--end");
     if (arguments.flag("--withhold") || arguments.flag("--allow")) {
-      if (place.isPresent() || end.isPresent()) {
+      if (location.isPresent() || idToRevoke.isPresent()) {
         throw new UsageException(
             "--withhold and --allow apply to all buckets: don't combine them with anything except --user");
       }
@@ -60,15 +60,16 @@ public final class AccessCommand implements Command {
               user, capabilities(arguments, "--withhold"), capabilities(arguments, "--allow"));
       var withheld = session.call(AccessOperations.WITHHOLD, request);
       session.printResult(withheld, text(withheld, user));
-    } else if (end.isPresent()) {
-      if (place.isEmpty() || user.isPresent()) {
+    } else if (idToRevoke.isPresent()) {
+      if (location.isEmpty() || user.isPresent()) {
         throw new UsageException(
             "--end requires a location and can't be used with --user: use 'millrace access BUCKET --end ID'");
       }
-      AccessEntry ended = session.call(AccessOperations.END, new EndAccess(place.get(), end.get()));
+      AccessEntry ended =
+          session.call(AccessOperations.END, new EndAccess(location.get(), idToRevoke.get()));
       session.printResult(ended, "ended: " + line(ended));
     } else {
-      list(new ListAccess(place, user, false), session);
+      list(new ListAccess(location, user, false), session);
     }
   }
 

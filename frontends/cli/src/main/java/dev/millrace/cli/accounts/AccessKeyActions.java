@@ -33,13 +33,13 @@ final class AccessKeyActions {
             lifetimeMillis(arguments),
             limit(arguments),
             Optional.empty());
-    Optional<String> chosen = arguments.value("--access-key");
-    if (chosen.isPresent() != arguments.flag("--secret-stdin")) {
+    Optional<String> chosenKeyId = arguments.value("--access-key");
+    if (chosenKeyId.isPresent() != arguments.flag("--secret-stdin")) {
       throw new UsageException(
           "--access-key and --secret-stdin must be used together: specify both");
     }
     IssuedAccessKey key =
-        chosen
+        chosenKeyId
             .map(id -> new ChosenKey(id, Passwords.firstLine(session.terminal().in()), request))
             .map(it -> session.call(AccessKeyOperations.CREATE_CHOSEN, it))
             .orElseGet(() -> session.call(AccessKeyOperations.CREATE, request));
@@ -88,9 +88,10 @@ final class AccessKeyActions {
     }
   }
 
-  private static Map<String, Object> fields(AccessKeyOperations.AccessKey key, boolean ended) {
+  private static Map<String, Object> fields(
+      AccessKeyOperations.AccessKey key, boolean revokedByRestore) {
     Map<String, Object> fields = RecordJson.fields(key);
-    fields.put("ended", ended);
+    fields.put("ended", revokedByRestore);
     return fields;
   }
 
@@ -99,11 +100,11 @@ final class AccessKeyActions {
       String title,
       boolean withAccount,
       Session session) {
-    int first = withAccount ? 0 : 1;
+    int skippedColumns = withAccount ? 0 : 1;
     var table =
         new Table(
             Stream.of("ACCOUNT", title, "CREATED", "EXPIRES", "LIMIT", "LABEL")
-                .skip(first)
+                .skip(skippedColumns)
                 .toArray(String[]::new));
     keys.forEach(key ->
         table.row(
@@ -114,7 +115,7 @@ final class AccessKeyActions {
                     key.expiresMillis().map(session::time).orElse("never"),
                     key.limitText(),
                     key.label())
-                .skip(first)
+                .skip(skippedColumns)
                 .toArray()));
     table.print(session.out());
   }

@@ -26,7 +26,7 @@ import java.util.stream.Stream;
 
 /// Shows the audit log, newest first, verifies it, or deletes its old entries.
 public final class AuditCommand implements Command {
-  private static final List<String> OF_LISTING =
+  private static final List<String> LISTING_OPTIONS =
       List.of("--user", "--file", "--since", "--until", "--csv");
 
   @Override
@@ -62,18 +62,19 @@ public final class AuditCommand implements Command {
   @Override
   public void run(Arguments arguments, Session session) {
     ZoneId zone = session.zone();
-    Optional<Long> before = arguments.value("--delete-before").map(text -> millis(text, zone, 0));
+    Optional<Long> before =
+        arguments.value("--delete-before").map(text -> parseTime(text, zone, 0));
     Optional<String> keep = arguments.value("--keep");
     if (arguments.action().equals("verify")) {
       verify(arguments.value("--head"), session);
     } else if (before.isPresent()) {
       String refusal = "--delete-before applies to all entries: remove %s";
-      arguments.refuse(OF_LISTING, refusal);
+      arguments.refuse(LISTING_OPTIONS, refusal);
       arguments.refuse(List.of("--keep"), refusal);
       var pruned = session.call(AuditOperations.PRUNE_AUDIT, new PruneAudit(before.get()));
       session.printResult(pruned, "deleted entries: " + pruned.entries());
     } else if (keep.isPresent()) {
-      arguments.refuse(OF_LISTING, "--keep applies to all entries: leave out %s");
+      arguments.refuse(LISTING_OPTIONS, "--keep applies to all entries: leave out %s");
       var rule = new AuditRule(arguments.lifetimeMillis("--keep", "forever").filter(it -> it > 0));
       var pruned = session.call(AuditOperations.SET_AUDIT_RULE, rule);
       session.printResult(
@@ -107,11 +108,11 @@ public final class AuditCommand implements Command {
     var request =
         new ReadAudit(
             arguments.value("--user"),
-            arguments.value("--since").map(text -> millis(text, zone, 0)),
+            arguments.value("--since").map(text -> parseTime(text, zone, 0)),
             Optional.empty(),
             0,
             arguments.value("--file"),
-            arguments.value("--until").map(text -> millis(text, zone, 1)));
+            arguments.value("--until").map(text -> parseTime(text, zone, 1)));
     Stream<AuditEntry> entries =
         AuditOperations.entries(
             request,
@@ -145,7 +146,7 @@ public final class AuditCommand implements Command {
   /// unit is not treated as an age, because `2025` would then mean about half an hour ago.
   ///
   /// @param laterDays the number of days to add to a date that has no time
-  private static long millis(String text, ZoneId zone, int laterDays) {
+  private static long parseTime(String text, ZoneId zone, int laterDays) {
     if (text.matches("\\d{4}-\\d\\d-\\d\\d")) {
       return Timestamps.parse(text + "T00:00", zone)
           .atZone(zone)

@@ -50,15 +50,15 @@ public final class LoginCommand implements Command {
 
   @Override
   public void run(Arguments arguments, Session session) {
-    Optional<String> named = arguments.value("--user");
+    Optional<String> userName = arguments.value("--user");
     boolean withToken = arguments.flag("--token-stdin");
     if (withToken) {
       arguments.refuse(
           List.of("--user", "--password-stdin", "--code"),
           "%s can't be used with --token-stdin: leave it out");
     }
-    if (named.isEmpty() && (arguments.flag("--password-stdin") || arguments.flag("--code"))) {
-      throw LoginFlows.noAccount();
+    if (userName.isEmpty() && (arguments.flag("--password-stdin") || arguments.flag("--code"))) {
+      throw LoginFlows.missingUserError();
     }
     URI server;
     Optional<Fingerprint> expected;
@@ -73,11 +73,11 @@ public final class LoginCommand implements Command {
       throw new UsageException("--fingerprint needs HTTPS: begin the address with https://");
     }
     Path home = session.home();
-    session.access().prepareLogin(home, session.waiting());
+    session.access().prepareLogin(home, session.lockTimeout());
     Optional<Login> previous = Login.find(home);
     KnownServers known = new KnownServers(home);
     if (secure) {
-      known.put(server, accept(server, expected, known.find(server), session));
+      known.put(server, checkCertificate(server, expected, known.find(server), session));
     }
 
     Login current;
@@ -92,7 +92,7 @@ public final class LoginCommand implements Command {
     } catch (UsageException e) {
       // Under a wrong path, the browser sign-in finds no routes and fails by asking for --user.
       // Report the real cause instead.
-      if (named.isEmpty() && !withToken && hasWrongPath(server, known)) {
+      if (userName.isEmpty() && !withToken && hasWrongPath(server, known)) {
         throw UsageException.ofProgram(wrongPathMessage(server));
       }
       throw e;
@@ -168,8 +168,8 @@ public final class LoginCommand implements Command {
     BearerToken token = BearerToken.parse(text);
     // Contact only the given server, not any gateways that an earlier login with this token
     // discovered.
-    var named = new Gateway(server, Optional.empty(), token, false, known.tls(server));
-    try (Millrace remote = RemoteMillrace.of(named)) {
+    var gateway = new Gateway(server, Optional.empty(), token, false, known.tls(server));
+    try (Millrace remote = RemoteMillrace.of(gateway)) {
       return new Login(server, remote.call(AccountOperations.ME, Operation.NONE).name(), token);
     } catch (MillraceException e) {
       if (e.code() != ErrorCode.UNAUTHENTICATED) {
@@ -184,7 +184,7 @@ public final class LoginCommand implements Command {
 
   /// Checks the server's certificate and returns the fingerprint to pin. A certificate from a
   /// trusted authority isn't pinned, because it may be renewed.
-  private static Optional<Fingerprint> accept(
+  private static Optional<Fingerprint> checkCertificate(
       URI server, Optional<Fingerprint> expected, Optional<Fingerprint> known, Session session) {
     CertificateTrust.Seen seen = CertificateTrust.inspect(server);
     Fingerprint shown = seen.fingerprint();
@@ -200,13 +200,13 @@ public final class LoginCommand implements Command {
     if (seen.trusted()) {
       return Optional.empty();
     }
-    if (expected.isEmpty() && known.isEmpty() && !confirms(server, shown, session)) {
+    if (expected.isEmpty() && known.isEmpty() && !askUserToConfirm(server, shown, session)) {
       throw CertificateTrust.refusal(server, shown, false);
     }
     return Optional.of(shown);
   }
 
-  private static boolean confirms(URI server, Fingerprint shown, Session session) {
+  private static boolean askUserToConfirm(URI server, Fingerprint shown, Session session) {
     Console console = session.console();
     if (console == null) {
       return false;

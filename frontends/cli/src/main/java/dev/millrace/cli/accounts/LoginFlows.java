@@ -70,7 +70,7 @@ final class LoginFlows {
       }
       return atProvider(server, session); // A server before release 0.4 lacks the route.
     }
-    ask(address + pending.path(), pending.userCode(), session);
+    printInstructions(address + pending.path(), pending.userCode(), session);
     return await(
         () -> server.call(SignInOperations.POLL_APPROVAL, new PollApproval(pending.secret())),
         pending.intervalSeconds(),
@@ -81,10 +81,10 @@ final class LoginFlows {
   /// Signs in by the device flow of the server's OpenID provider.
   private static Issued atProvider(Millrace server, Session session) {
     if (!hasProvider(server)) {
-      throw noAccount();
+      throw missingUserError();
     }
     DeviceFlow flow = server.call(SignInOperations.BEGIN_DEVICE, Operation.NONE);
-    ask(flow.url(), flow.userCode(), session);
+    printInstructions(flow.url(), flow.userCode(), session);
     return await(
         () ->
             server.call(
@@ -95,7 +95,7 @@ final class LoginFlows {
         session);
   }
 
-  private static void ask(String url, String code, Session session) {
+  private static void printInstructions(String url, String code, Session session) {
     session.printNotice(
         "open " + Printable.of(url) + " in a browser, and confirm the code " + Printable.of(code));
   }
@@ -116,7 +116,7 @@ final class LoginFlows {
         "sign-in: the code was not confirmed in time: run 'millrace login' again");
   }
 
-  static UsageException noAccount() {
+  static UsageException missingUserError() {
     return new UsageException("no account was specified: add --user NAME");
   }
 

@@ -25,7 +25,7 @@ import java.util.TreeMap;
 public final class MinioUsersImport {
   /// The errors that affect only one entry. Any other failure, such as a node being down, would
   /// affect every entry and so aborts the import.
-  private static final Set<ErrorCode> OF_ONE_ENTRY =
+  private static final Set<ErrorCode> PER_ENTRY_ERRORS =
       Set.of(
           ErrorCode.INVALID_ARGUMENT,
           ErrorCode.TOO_LARGE,
@@ -34,7 +34,7 @@ public final class MinioUsersImport {
 
   private static final String GROUP = "group";
   private static final String USER = "user";
-  private static final String KEY = "service account";
+  private static final String SERVICE_ACCOUNT = "service account";
 
   private final Session session;
   private final Map<String, Integer> counts = new HashMap<>();
@@ -56,20 +56,22 @@ public final class MinioUsersImport {
   }
 
   private void store(MinioArchive archive) {
-    Map<String, String> gone =
+    Map<String, String> keysNotInArchive =
         new TreeMap<>(session.call(MinioUserOperations.LIST_KEYS).accounts());
     notCarriedOver.addAll(archive.leftOut());
-    archive.policies().forEach(it -> step("policy", it.name(), MinioUserOperations.POLICY, it));
-    archive.groups().forEach(it -> step(GROUP, it.name(), MinioUserOperations.GROUP, it));
+    archive
+        .policies()
+        .forEach(it -> importEntry("policy", it.name(), MinioUserOperations.POLICY, it));
+    archive.groups().forEach(it -> importEntry(GROUP, it.name(), MinioUserOperations.GROUP, it));
     for (MinioUser user : archive.users()) {
-      step(USER, user.name(), MinioUserOperations.USER, user);
-      gone.remove(user.name());
+      importEntry(USER, user.name(), MinioUserOperations.USER, user);
+      keysNotInArchive.remove(user.name());
     }
     for (ServiceAccount key : archive.serviceAccounts()) {
-      step(KEY, key.accessKey(), MinioUserOperations.SERVICE_ACCOUNT, key);
-      gone.remove(key.accessKey());
+      importEntry(SERVICE_ACCOUNT, key.accessKey(), MinioUserOperations.SERVICE_ACCOUNT, key);
+      keysNotInArchive.remove(key.accessKey());
     }
-    gone.forEach((id, account) ->
+    keysNotInArchive.forEach((id, account) ->
         fail(
             ErrorCode.RECORD_EXISTS,
             "key '%1$s': it was imported earlier, but is not in this archive: revoke it with 'millrace users revoke-key %2$s %1$s'"
@@ -79,7 +81,7 @@ public final class MinioUsersImport {
         "policies that apply to all buckets now also cover buckets that weren't imported from MinIO: run 'millrace access' to review who has access");
   }
 
-  private <Q extends Record> void step(
+  private <Q extends Record> void importEntry(
       String noun, String name, Operation<Q, Imported> operation, Q request) {
     String subject = noun + " '" + Printable.of(name) + "'";
     try {
@@ -87,11 +89,11 @@ public final class MinioUsersImport {
       result.name().ifPresent(_ -> counts.merge(noun, 1, Integer::sum));
       result
           .name()
-          .filter(it -> !noun.equals(KEY) && !it.equals(name))
+          .filter(it -> !noun.equals(SERVICE_ACCOUNT) && !it.equals(name))
           .ifPresent(it -> renamed.add(subject + " is named '" + it + "' here"));
       result.differences().forEach(it -> notCarriedOver.add(subject + ": " + it));
     } catch (MillraceException e) {
-      if (!OF_ONE_ENTRY.contains(e.code())) {
+      if (!PER_ENTRY_ERRORS.contains(e.code())) {
         throw e;
       }
       fail(e.code(), subject + ": " + e.getMessage());
@@ -106,7 +108,7 @@ public final class MinioUsersImport {
   private void print() {
     int users = counts.getOrDefault(USER, 0);
     int groups = counts.getOrDefault(GROUP, 0);
-    int keys = counts.getOrDefault(KEY, 0);
+    int keys = counts.getOrDefault(SERVICE_ACCOUNT, 0);
     List<String> lines = new ArrayList<>(renamed);
     if (!notCarriedOver.isEmpty()) {
       lines.add("not carried over:");
@@ -117,7 +119,7 @@ public final class MinioUsersImport {
             .formatted(
                 Printable.count(users, USER),
                 Printable.count(groups, GROUP),
-                Printable.count(keys, KEY),
+                Printable.count(keys, SERVICE_ACCOUNT),
                 failed));
     session.printResult(
         new TreeMap<>(

@@ -34,7 +34,7 @@ import java.util.stream.Collectors;
 public final class PoliciesCommand implements Command {
 
   /// The maximum number of bytes read from a policy file. The node's own limit is lower.
-  private static final int FILE_BYTES = 100 << 10;
+  private static final int MAX_FILE_BYTES = 100 << 10;
 
   @Override
   public void define(Syntax syntax) {
@@ -95,7 +95,7 @@ public final class PoliciesCommand implements Command {
   private static void set(String name, Path file, Session session) {
     String document;
     try (InputStream in = Files.newInputStream(file)) {
-      document = new String(in.readNBytes(FILE_BYTES), UTF_8).replaceFirst("^\\uFEFF", "");
+      document = new String(in.readNBytes(MAX_FILE_BYTES), UTF_8).replaceFirst("^\\uFEFF", "");
     } catch (IOException e) {
       throw LocalErrors.reading(file, e);
     }

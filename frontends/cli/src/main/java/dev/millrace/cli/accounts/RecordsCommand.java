@@ -38,15 +38,15 @@ public final class RecordsCommand implements Command {
     Rows first = page(kind, Optional.empty(), session);
     if (csv) {
       session.line(String.join(",", first.columns()));
-      each(kind, first, session, row -> session.line(RecordCsv.line(first.columns(), row)));
+      forEachRow(kind, first, session, row -> session.line(RecordCsv.line(first.columns(), row)));
     } else {
       try (JsonOut out = JsonOut.array(session.out())) {
-        each(kind, first, session, out::element);
+        forEachRow(kind, first, session, out::element);
       }
     }
   }
 
-  private static void each(
+  private static void forEachRow(
       String kind, Rows first, Session session, Consumer<Map<String, Object>> action) {
     Rows rows = first;
     rows.rows().forEach(action);

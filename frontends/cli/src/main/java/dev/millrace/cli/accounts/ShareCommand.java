@@ -168,7 +168,8 @@ public final class ShareCommand implements Command {
                 link.expiresMillis().map(session::time).orElse("never"),
                 link.uploads()
                     .map(it -> it.files() + " of " + it.mostFiles() + " uploads")
-                    .orElse(link.downloads() + link.limit().map(most -> " of " + most).orElse("")),
+                    .orElse(
+                        link.downloads() + link.limit().map(limit -> " of " + limit).orElse("")),
                 link.hasPassword() ? "yes" : "no",
                 link.describe()
                     + link.version().map(id -> "@" + id).orElse("")

@@ -36,7 +36,7 @@ import java.util.stream.Collectors;
 
 /// Shows, changes and tests how people sign in.
 public final class SignInCommand implements Command {
-  private static final int FILE_BYTES = 1 << 20;
+  private static final int MAX_FILE_BYTES = 1 << 20;
 
   @Override
   public void define(Syntax syntax) {
@@ -128,14 +128,14 @@ public final class SignInCommand implements Command {
     session.printResult(
         report,
         report.findings().stream()
-            .map(it -> mark(it) + Printable.of(it.text()))
+            .map(it -> statusLabel(it) + Printable.of(it.text()))
             .collect(Collectors.joining("\n")));
     if (!report.ok()) {
       session.status(ExitStatus.FAILED);
     }
   }
 
-  private static String mark(SignInFinding finding) {
+  private static String statusLabel(SignInFinding finding) {
     return finding.warning().orElse(false) ? "WARN   " : finding.ok() ? "ok     " : "WRONG  ";
   }
 
@@ -169,7 +169,7 @@ public final class SignInCommand implements Command {
   private static String read(String key, String file, Session session) {
     try (InputStream in =
         file.equals("-") ? session.terminal().in() : Files.newInputStream(session.path(file))) {
-      return new String(in.readNBytes(FILE_BYTES), UTF_8).replaceAll("^\uFEFF|\\R\\z", "");
+      return new String(in.readNBytes(MAX_FILE_BYTES), UTF_8).replaceAll("^\uFEFF|\\R\\z", "");
     } catch (IOException e) {
       // The file name is left out of the message, because it may really be a password that begins
       // with @.

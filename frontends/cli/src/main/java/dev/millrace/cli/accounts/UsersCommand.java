@@ -130,7 +130,7 @@ public final class UsersCommand implements Command {
                 name, Optional.empty(), Optional.of(action.equals("enable")), Optional.empty()),
             session);
         if (action.equals("disable")) {
-          nameStoppedRules(name, session);
+          warnAboutStoppedRules(name, session);
         }
       }
       case "password" -> {
@@ -144,7 +144,7 @@ public final class UsersCommand implements Command {
         RemainingAccess.afterRemoval(session)
             .printResult(
                 Map.of("removed", name), "removed account " + name + "; its files were kept");
-        nameStoppedRules(name, session);
+        warnAboutStoppedRules(name, session);
       }
       case "grant", "revoke" -> {
         var rights = GrantArguments.parse(arguments.words());
@@ -240,7 +240,7 @@ public final class UsersCommand implements Command {
                 usage.slots().map(Object::toString).orElse("no limit")));
   }
 
-  private static void nameStoppedRules(String owner, Session session) {
+  private static void warnAboutStoppedRules(String owner, Session session) {
     for (RuleStatus rule :
         session.call(RuleOperations.LIST_RULES, new RuleFilter(Optional.empty())).rules()) {
       if (rule.owner().equals(owner)) {

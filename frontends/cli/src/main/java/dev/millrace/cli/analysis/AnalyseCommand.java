@@ -64,8 +64,8 @@ public final class AnalyseCommand implements Command {
   private final Totals.Sum sum = new Totals.Sum();
   private final CohortOutput cohort = new CohortOutput();
   private final Set<String> printedNotes = new HashSet<>();
-  private int reused;
-  private Optional<VolunteerWork> volunteered = Optional.empty();
+  private int reusedCount;
+  private Optional<VolunteerWork> volunteerWork = Optional.empty();
 
   private record Started(String name, JobId job) {}
 
@@ -107,7 +107,7 @@ public final class AnalyseCommand implements Command {
           "--volunteers: local files can't be sent to volunteers: store them in a bucket that allows volunteers");
     }
     AnalysisFolder folder = AnalysisFolder.of(output, session);
-    ask(recordings, template, session);
+    reportOpenQuestions(recordings, template, session);
     if (session.status() != 0) {
       session.printNotice("nothing was analysed");
       return;
@@ -147,41 +147,45 @@ public final class AnalyseCommand implements Command {
     folder.put(Report.FILE, Json.indented(totals).getBytes(UTF_8));
     cohort.write(recordings, folder, session);
     print(totals, session);
-    volunteered.ifPresent(work -> session.printNotice(work.describe()));
+    volunteerWork.ifPresent(work -> session.printNotice(work.describe()));
   }
 
   /// Returns the template described by `--template`, `--answer` and `--no-cleaned`, in the form
   /// that the API expects.
   ///
-  /// @param present the template to start from if `--template` isn't given; empty for the standard
-  ///   template
+  /// @param currentTemplate the template to start from if `--template` isn't given; empty for the
+  ///   standard template
   public static String templateArgument(
-      Arguments arguments, Session session, Optional<String> present) {
+      Arguments arguments, Session session, Optional<String> currentTemplate) {
     return TemplateJson.argument(
-        template(arguments, session, present.map(BuiltIn::orJson).orElse(BuiltIn.STANDARD)));
+        template(
+            arguments,
+            session,
+            currentTemplate.map(BuiltIn::fromNameOrJson).orElse(BuiltIn.STANDARD)));
   }
 
-  private static Template template(Arguments arguments, Session session, Template usual) {
-    Template given = AnalysisArguments.template(arguments, session, usual);
+  private static Template template(Arguments arguments, Session session, Template defaultTemplate) {
+    Template given = AnalysisArguments.template(arguments, session, defaultTemplate);
     return arguments.flag("--no-cleaned") ? given.answer("algorithm.cleaned", "false") : given;
   }
 
   /// Reports the questions that must be answered before the recordings can be read. A table without
   /// a time column may not be a recording at all. If several files were given and that is the only
   /// question, the command proceeds, and only that file fails.
-  private static void ask(List<Recordings.Found> recordings, Template template, Session session) {
-    boolean alone = recordings.size() == 1;
+  private static void reportOpenQuestions(
+      List<Recordings.Found> recordings, Template template, Session session) {
+    boolean isOnlyRecording = recordings.size() == 1;
     Map<Recordings.Found, List<FormatQuestion>> questions = new LinkedHashMap<>();
     for (Recordings.Found recording : recordings) {
       session.stop().check();
       questions.put(recording, recording.questions(template));
     }
-    if (alone
+    if (isOnlyRecording
         || questions.values().stream()
             .flatMap(List::stream)
             .anyMatch(question -> !question.id().equals("clock.rate"))) {
       questions.forEach(
-          (recording, own) -> AnalysisArguments.report(recording, own, alone, session));
+          (recording, own) -> AnalysisArguments.report(recording, own, isOnlyRecording, session));
     }
   }
 
@@ -214,11 +218,11 @@ public final class AnalyseCommand implements Command {
       fail(oldest.name(), JobText.failure(progress.job()), session);
       return;
     }
-    reused += progress.job().reusedFrom().isPresent() ? 1 : 0;
+    reusedCount += progress.job().reusedFrom().isPresent() ? 1 : 0;
     progress
         .volunteers()
-        .ifPresent(work -> volunteered = Optional.of(volunteered.map(work::plus).orElse(work)));
-    JobId computed = progress.job().reusedFrom().orElse(oldest.job());
+        .ifPresent(work -> volunteerWork = Optional.of(volunteerWork.map(work::plus).orElse(work)));
+    JobId computingJob = progress.job().reusedFrom().orElse(oldest.job());
     Report report;
     try {
       report = folder.receive(oldest.name(), oldest.job());
@@ -241,7 +245,7 @@ public final class AnalyseCommand implements Command {
                 ErrorCode.PROGRAM_FAILED,
                 "%s: %s: see 'millrace logs %s', and store the script again"
                     .formatted(
-                        Text.printable(oldest.name()), ScriptFindings.failure(why), computed)));
+                        Text.printable(oldest.name()), ScriptFindings.failure(why), computingJob)));
   }
 
   private void fail(String name, MillraceException why, Session session) {
@@ -253,7 +257,7 @@ public final class AnalyseCommand implements Command {
   private void print(Totals totals, Session session) {
     if (session.json()) {
       Map<String, Object> fields = RecordJson.fields(totals);
-      fields.put("reused", reused);
+      fields.put("reused", reusedCount);
       session.printJson(fields);
       return;
     }
@@ -279,7 +283,7 @@ public final class AnalyseCommand implements Command {
             .formatted(
                 totals.done(),
                 totals.failed(),
-                reused,
+                reusedCount,
                 Printable.count(totals.warnings().size(), "warning")));
     session.line(Report.NOTICE);
   }

@@ -40,7 +40,7 @@ import java.util.stream.Stream;
 /// template of settings for reading and analysing them, and the `--answer` options, which set or
 /// override individual settings.
 final class AnalysisArguments {
-  private static final int MAX_NAMED = 20;
+  private static final int MAX_LISTED_SKIPS = 20;
 
   /// Matches `[FILE:]SETTING=VALUE`, with one group for each part. Column names may contain colons,
   /// so a `columns.NAME` setting is never split into a file and a setting.
@@ -63,18 +63,18 @@ final class AnalysisArguments {
             "--answer");
   }
 
-  /// Returns the template selected by `--template`, or `usual` if there is none, with the
+  /// Returns the template selected by `--template`, or `defaultTemplate` if there is none, with the
   /// `--answer` options applied.
-  static Template template(Arguments arguments, Session session, Template usual) {
+  static Template template(Arguments arguments, Session session, Template defaultTemplate) {
     return withEnvironment(
-        answered(
+        applyAnswers(
             arguments
                 .value("--template")
                 .map(word ->
                     isFile(word, session)
                         ? read(word, session)
                         : new Templates(session.millrace()).get(word))
-                .orElse(usual),
+                .orElse(defaultTemplate),
             arguments),
         session);
   }
@@ -99,7 +99,7 @@ final class AnalysisArguments {
         || SpecialFiles.isFile(session.path(word));
   }
 
-  private static Template answered(Template given, Arguments arguments) {
+  private static Template applyAnswers(Template given, Arguments arguments) {
     Template template = given;
     for (String answer : arguments.values("--answer")) {
       Matcher parts = ANSWER.matcher(answer);
@@ -147,10 +147,10 @@ final class AnalysisArguments {
     }
     Map<String, String> leftOut = recordings.leftOut();
     leftOut.entrySet().stream()
-        .limit(MAX_NAMED)
+        .limit(MAX_LISTED_SKIPS)
         .forEach(file ->
             session.printNotice(Text.printable(file.getKey()) + ": left out: " + file.getValue()));
-    if (leftOut.size() > MAX_NAMED) {
+    if (leftOut.size() > MAX_LISTED_SKIPS) {
       session.printNotice(
           leftOut.size() + " files were skipped in total; see report.json for the list");
     }
@@ -203,17 +203,20 @@ final class AnalysisArguments {
 
   /// Reports the open questions about how to read a recording.
   ///
-  /// @param alone whether this is the command's only recording. If not, the suggested answers
-  ///   include the file name
+  /// @param isOnlyRecording whether this is the command's only recording. If not, the suggested
+  ///   answers include the file name
   static void report(
-      Recordings.Found recording, List<FormatQuestion> questions, boolean alone, Session session) {
+      Recordings.Found recording,
+      List<FormatQuestion> questions,
+      boolean isOnlyRecording,
+      Session session) {
     String file =
         recording.name().substring(0, recording.name().lastIndexOf('/') + 1)
             + recording.files().getFirst().name();
     for (FormatQuestion question : questions) {
       session.report(
           ErrorCode.BAD_INPUT,
-          file + ": " + (alone ? question.message() : question.messageAmongOthers(file)));
+          file + ": " + (isOnlyRecording ? question.message() : question.messageAmongOthers(file)));
     }
   }
 
@@ -227,7 +230,7 @@ final class AnalysisArguments {
           && recordings.stream()
               .map(Recordings.Found::place)
               .noneMatch(
-                  new FileAnswer(parts.group(1), parts.group(2), parts.group(3))::holdsFor)) {
+                  new FileAnswer(parts.group(1), parts.group(2), parts.group(3))::appliesTo)) {
         throw ValueParser.invalidValue(
             "--answer",
             answer,

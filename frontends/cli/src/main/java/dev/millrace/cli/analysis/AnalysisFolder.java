@@ -98,7 +98,7 @@ sealed interface AnalysisFolder {
   /// A local folder, to which the jobs' results are downloaded.
   record Local(Session session, Path folder) implements AnalysisFolder {
     /// Output files that not every result has. Leftovers from an earlier result are removed.
-    private static final List<String> OPTIONAL =
+    private static final List<String> OPTIONAL_FILES =
         List.of(
             "cleaned.csv",
             "changes.csv",
@@ -111,13 +111,13 @@ sealed interface AnalysisFolder {
             "variability.csv",
             "annotations.csv");
 
-    private static final List<IntFunction<String>> NUMBERED =
+    private static final List<IntFunction<String>> NUMBERED_FILES =
         List.of(Findings::chartFile, ScriptReport::pictureFile);
 
     @Override
     public JobId start(
         String name, List<Input> inputs, Template template, VolunteerUse volunteers) {
-      requireOwnName(name);
+      requireNoNameConflict(name);
       if (!folder.resolve(name).normalize().startsWith(folder)
           || folder.resolve(name).normalize().equals(folder)) {
         throw new MillraceException(
@@ -134,10 +134,10 @@ sealed interface AnalysisFolder {
     @Override
     public Report receive(String name, JobId job) {
       var files = session.files();
-      requireOwnName(name);
+      requireNoNameConflict(name);
       Path target = folder.resolve(name);
       Set<String> received = new HashSet<>();
-      boolean replaces = Files.exists(target.resolve(Report.FILE));
+      boolean hadEarlierResult = Files.exists(target.resolve(Report.FILE));
       Optional<Bytes> before = read(target.resolve(Report.FILE));
       for (StoredSource file : StoredSource.under(files, BucketName.RESULTS, job + "/")) {
         String path = file.ref().key().value().substring((job + "/").length());
@@ -145,14 +145,14 @@ sealed interface AnalysisFolder {
         received.add(path);
         write(target.resolve(path), out -> files.get(file.ref(), ByteRange.whole(), out));
       }
-      if (replaces) {
+      if (hadEarlierResult) {
         if (!before.equals(read(target.resolve(Report.FILE)))) {
           session.printNotice(Text.printable(target.toString()) + ": replaced an existing result");
         }
-        OPTIONAL.stream()
+        OPTIONAL_FILES.stream()
             .filter(path -> !received.contains(path))
             .forEach(path -> remove(target.resolve(path)));
-        for (IntFunction<String> file : NUMBERED) {
+        for (IntFunction<String> file : NUMBERED_FILES) {
           for (int i = 0; Files.exists(target.resolve(file.apply(i))); i++) {
             if (!received.contains(file.apply(i))) {
               remove(target.resolve(file.apply(i)));
@@ -173,7 +173,7 @@ sealed interface AnalysisFolder {
       return Optional.of(folder.resolve(name)).filter(SpecialFiles::isFile).map(LocalSource::of);
     }
 
-    private void requireOwnName(String name) {
+    private void requireNoNameConflict(String name) {
       refuse(name, new LocalNames(folder).conflict(name));
     }
 

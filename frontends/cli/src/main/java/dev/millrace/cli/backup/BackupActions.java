@@ -76,7 +76,7 @@ final class BackupActions {
     }
   }
 
-  private boolean hasKey() {
+  private boolean hasRecoveryKey() {
     return arguments.flag(TargetArguments.KEY_OPTION);
   }
 
@@ -89,7 +89,7 @@ final class BackupActions {
 
   private List<String> targets() {
     List<String> targets =
-        arguments.words().size() > 1 || hasKey()
+        arguments.words().size() > 1 || hasRecoveryKey()
             ? List.of(target())
             : status().targets().stream().map(TargetStatus::target).toList();
     if (targets.isEmpty()) {
@@ -101,7 +101,7 @@ final class BackupActions {
   }
 
   BackupReader reader() {
-    return hasKey()
+    return hasRecoveryKey()
         ? session
             .access()
             .backup(
@@ -117,7 +117,7 @@ final class BackupActions {
 
   /// Returns empty instead of false for an absent flag, so that the field is omitted and a 0.3.0
   /// node accepts the request.
-  private Optional<Boolean> given(String flag) {
+  private Optional<Boolean> flagOrEmpty(String flag) {
     return arguments.flag(flag) ? Optional.of(true) : Optional.empty();
   }
 
@@ -126,11 +126,12 @@ final class BackupActions {
         new AddTarget(
             target(),
             TargetArguments.variables(target(), session),
-            hasKey() ? Optional.of(TargetArguments.recoveryKey(session)) : Optional.empty(),
+            hasRecoveryKey() ? Optional.of(TargetArguments.recoveryKey(session)) : Optional.empty(),
             arguments.value("--disk"),
-            given("--keep-files"));
+            flagOrEmpty("--keep-files"));
     AddedTarget added =
-        (hasKey() ? store() : session.millrace()).call(BackupOperations.ADD_TARGET, request);
+        (hasRecoveryKey() ? store() : session.millrace())
+            .call(BackupOperations.ADD_TARGET, request);
     session.printResult(
         added,
         Printable.of(added.target())
@@ -154,7 +155,7 @@ final class BackupActions {
 
   void forget() {
     BackupReport report =
-        follow(StartBackupTask.forget(target(), arguments.word(2), arguments.flag("--force")));
+        runTask(StartBackupTask.forget(target(), arguments.word(2), arguments.flag("--force")));
     BackupText.print(
         report,
         "forgot "
@@ -184,7 +185,7 @@ final class BackupActions {
     if (arguments.flag("--at") && arguments.flag("--snapshot")) {
       throw new UsageException("--at and --snapshot can't be combined: use only one of them");
     }
-    if (!hasKey() && !arguments.flag("--at") && !arguments.flag("--snapshot")) {
+    if (!hasRecoveryKey() && !arguments.flag("--at") && !arguments.flag("--snapshot")) {
       all.get().failures().forEach(session::printNotice);
     }
     if (!arguments.flag("--at")) {
@@ -214,7 +215,7 @@ final class BackupActions {
   /// have vanished. Its masters may be unable to reach the target, in which case this process reads
   /// the target itself.
   private SnapshotList snapshots(BackupReader reader) {
-    if (!hasKey()) {
+    if (!hasRecoveryKey()) {
       try {
         return store().call(BackupOperations.SNAPSHOTS, new OfTarget(target()));
       } catch (MillraceException e) {
@@ -234,9 +235,9 @@ final class BackupActions {
       if (reader.percentToVerify().isPresent() && !session.stop().requested()) {
         session.printNotice(
             "the target is damaged: run 'millrace backup verify' for repair instructions");
-        if (!hasKey()) {
+        if (!hasRecoveryKey()) {
           var _ =
-              follow(
+              runTask(
                   new StartBackupTask(
                       BackupAction.VERIFY, target(), reader.percentToVerify(), Optional.empty()));
         }
@@ -245,7 +246,7 @@ final class BackupActions {
   }
 
   void get() {
-    if (!StoreDestination.isNamed(arguments)) {
+    if (!StoreDestination.isStoreOutput(arguments)) {
       var download = new BackupDownload(arguments, session);
       readFiles(download::run);
       return;
@@ -255,7 +256,8 @@ final class BackupActions {
           "--as-of can't restore directly into the store: restore the files to a local folder, then upload it with 'millrace put'");
     }
     String target = target();
-    if (hasKey() && status().targets().stream().noneMatch(it -> it.target().equals(target))) {
+    if (hasRecoveryKey()
+        && status().targets().stream().noneMatch(it -> it.target().equals(target))) {
       throw new MillraceException(
           ErrorCode.NO_SUCH_RECORD,
           Printable.of(target)
@@ -265,7 +267,7 @@ final class BackupActions {
         StoreDestination.request(
             arguments,
             snapshot(() -> store().call(BackupOperations.SNAPSHOTS, new OfTarget(target))));
-    StoreDestination.print(request, follow(StartBackupTask.get(target, request)), session);
+    StoreDestination.print(request, runTask(StartBackupTask.get(target, request)), session);
   }
 
   void list() {
@@ -281,7 +283,7 @@ final class BackupActions {
     for (String target : targets()) {
       try {
         SnapshotList found =
-            hasKey()
+            hasRecoveryKey()
                 ? reader().snapshots()
                 : store().call(BackupOperations.SNAPSHOTS, new OfTarget(target));
         all.addAll(found.snapshots());
@@ -318,12 +320,12 @@ final class BackupActions {
 
   void verify() {
     int percent = readPercent().orElse(100);
-    if (hasKey()) {
+    if (hasRecoveryKey()) {
       BackupReader reader = reader();
       BackupText.printReports(
           BackupAction.VERIFY,
           false,
-          Map.of(target(), watched(listener -> reader.verify(percent, listener))),
+          Map.of(target(), withProgress(listener -> reader.verify(percent, listener))),
           session);
     } else {
       onEachTarget(BackupAction.VERIFY);
@@ -336,25 +338,25 @@ final class BackupActions {
     for (String target : targets()) {
       reports.put(
           target,
-          follow(
+          runTask(
               new StartBackupTask(
                   action,
                   target,
                   readPercent(),
                   arguments.value("--keep"),
-                  given("--dry-run"),
+                  flagOrEmpty("--dry-run"),
                   Optional.empty())));
     }
     BackupText.printReports(action, arguments.flag("--dry-run"), reports, session);
   }
 
-  private BackupReport follow(StartBackupTask request) {
+  private BackupReport runTask(StartBackupTask request) {
     requireStore();
     var follower = new TaskFollower(session);
-    return watched(listener -> follower.run(request, listener));
+    return withProgress(listener -> follower.run(request, listener));
   }
 
-  private BackupReport watched(Function<BackupReader.ProgressListener, BackupReport> work) {
+  private BackupReport withProgress(Function<BackupReader.ProgressListener, BackupReport> work) {
     try (Progress progress = session.progress("backup " + arguments.word(0), false)) {
       return work.apply((doneBytes, totalBytes) -> {
         session.stop().check();
@@ -372,19 +374,19 @@ final class BackupActions {
   }
 
   void restore() {
-    if (!hasKey()) {
+    if (!hasRecoveryKey()) {
       throw new UsageException(
           "a restore needs the recovery key: add " + TargetArguments.KEY_OPTION);
     }
     boolean cluster = arguments.flag("--cluster");
     BackupReader reader = reader();
     BackupText.printRestore(
-        watched(listener ->
+        withProgress(listener ->
             reader.restore(
                 arguments.value("--snapshot"),
                 session.home(),
                 cluster,
-                session.waiting(),
+                session.lockTimeout(),
                 listener)),
         cluster,
         session);
@@ -395,7 +397,7 @@ final class BackupActions {
     BackupText.printReports(
         BackupAction.FILL,
         false,
-        Map.of(source, follow(new StartBackupTask(BackupAction.FILL, source))),
+        Map.of(source, runTask(new StartBackupTask(BackupAction.FILL, source))),
         session);
   }
 
@@ -404,7 +406,7 @@ final class BackupActions {
         store()
             .call(
                 BackupOperations.RESUME,
-                new ResumeStore(arguments.flag("--restore-access"), given("--dry-run")));
+                new ResumeStore(arguments.flag("--restore-access"), flagOrEmpty("--dry-run")));
     BackupText.print(
         report,
         arguments.flag("--dry-run")

@@ -66,7 +66,7 @@ final class BackupDownload {
               });
     }
     if (matches == 0) {
-      throw absent(name, snapshot);
+      throw notInSnapshotError(name, snapshot);
     }
     if (!output.equals("-")) {
       session.printResult(
@@ -76,7 +76,7 @@ final class BackupDownload {
     }
   }
 
-  static MillraceException absent(ObjectName name, String snapshot) {
+  static MillraceException notInSnapshotError(ObjectName name, String snapshot) {
     return new MillraceException(
         ErrorCode.NO_SUCH_KEY,
         "%s: not in snapshot %s, or erased since: check the name (a folder ends with /), or choose another --snapshot"
@@ -85,19 +85,19 @@ final class BackupDownload {
 
   private void save(SavedFile file, Progress progress) {
     session.stop().check();
-    String below = file.key().value().substring(name.path().length());
+    String relativePath = file.key().value().substring(name.path().length());
     try {
       if (output.equals("-")) {
         file.content().accept(session.out());
       } else if (file.sizeBytes() == 0 && file.key().value().endsWith("/")) {
-        folder().make(below);
+        folder().createFolders(relativePath);
       } else {
         boolean intoFolder = output.endsWith("/") || Files.isDirectory(session.path(output));
         write(
             file,
             name.folder()
-                ? folder().place(below)
-                : intoFolder ? folder().place(name.lastName()) : session.path(output),
+                ? folder().prepareFilePath(relativePath)
+                : intoFolder ? folder().prepareFilePath(name.lastName()) : session.path(output),
             progress);
       }
     } catch (MillraceException e) {
@@ -121,21 +121,21 @@ final class BackupDownload {
     return folder;
   }
 
-  private void write(SavedFile file, Path place, Progress progress) {
+  private void write(SavedFile file, Path destination, Progress progress) {
     if (file.attributes().link() && file.sizeBytes() <= SymbolicLink.MAX_BYTES) {
       var leadsTo = new ByteArrayOutputStream();
       file.content().accept(leadsTo);
-      SymbolicLink.make(place, leadsTo.toByteArray(), file.attributes());
-      Optional.ofNullable(folder).ifPresent(KeyFolder::lookAgain);
+      SymbolicLink.make(destination, leadsTo.toByteArray(), file.attributes());
+      Optional.ofNullable(folder).ifPresent(KeyFolder::forgetCheckedFolders);
     } else {
       try (AtomicFile local =
           name.folder()
-              ? AtomicFile.replace(place, file.attributes())
-              : AtomicFile.create(place, file.attributes())) {
+              ? AtomicFile.replace(destination, file.attributes())
+              : AtomicFile.create(destination, file.attributes())) {
         file.content()
             .accept(
                 new WatchedOutput(
-                    place,
+                    destination,
                     local,
                     session.stop(),
                     done -> progress.at(bytes + done, name.folder() ? -1 : file.sizeBytes(), "")));

@@ -229,11 +229,11 @@ public final class BackupText {
         session);
   }
 
-  static void print(BackupReport report, String first, Session session) {
+  static void print(BackupReport report, String headline, Session session) {
     session.printResult(
         fields(report),
         Stream.of(
-                Stream.of(first),
+                Stream.of(headline),
                 report.notes().stream(),
                 report.plan().stream()
                     .flatMap(it -> it.warnings().stream())
@@ -262,11 +262,11 @@ public final class BackupText {
     return count(report, "versions", "version") + " (" + size(report, "sizeBytes") + ")";
   }
 
-  private static String count(BackupReport report, String figure, String noun) {
-    return Printable.count(report.figures().getOrDefault(figure, 0L), noun);
+  private static String count(BackupReport report, String figureName, String noun) {
+    return Printable.count(report.figures().getOrDefault(figureName, 0L), noun);
   }
 
-  private static String size(BackupReport report, String figure) {
-    return ByteUnits.format(report.figures().getOrDefault(figure, 0L));
+  private static String size(BackupReport report, String figureName) {
+    return ByteUnits.format(report.figures().getOrDefault(figureName, 0L));
   }
 }

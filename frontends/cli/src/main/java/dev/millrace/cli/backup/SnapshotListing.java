@@ -51,7 +51,7 @@ final class SnapshotListing {
               }
             });
     if (files == 0 && !name.path().isEmpty()) {
-      throw BackupDownload.absent(name, id);
+      throw BackupDownload.notInSnapshotError(name, id);
     }
     return id;
   }

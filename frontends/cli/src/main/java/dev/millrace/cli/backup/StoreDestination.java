@@ -18,14 +18,14 @@ import java.util.function.ToLongFunction;
 /// Builds the request and prints the result of `backup get … -o mr://…`, which restores files
 /// directly into the store.
 final class StoreDestination {
-  private static final List<String> OPTIONS =
+  private static final List<String> STORE_ONLY_OPTIONS =
       List.of("--versions", "--conflicts", "--replace", "--dry-run");
 
   private StoreDestination() {}
 
   /// Returns whether `-o` is a location in the store. If it isn't, rejects the options that require
   /// one.
-  static boolean isNamed(Arguments arguments) {
+  static boolean isStoreOutput(Arguments arguments) {
     String output = arguments.value("--output").orElse("");
     if (output.startsWith(ObjectName.SCHEME)) {
       return true;
@@ -35,7 +35,7 @@ final class StoreDestination {
           "-o '%s': use mr://BUCKET/PREFIX/ for the store, or begin a local path with ./"
               .formatted(Printable.of(output)));
     }
-    arguments.refuse(OPTIONS, "%s works only with -o mr://BUCKET/PREFIX/");
+    arguments.refuse(STORE_ONLY_OPTIONS, "%s works only with -o mr://BUCKET/PREFIX/");
     return false;
   }
 

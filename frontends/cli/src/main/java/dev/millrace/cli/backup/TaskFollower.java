@@ -38,14 +38,14 @@ final class TaskFollower {
   }
 
   private BackupTask start(StartBackupTask request) {
-    for (boolean told = false; ; told = true) {
+    for (boolean waitAnnounced = false; ; waitAnnounced = true) {
       try {
         return call(BackupOperations.START, request);
       } catch (MillraceException e) {
         if (e.code() != ErrorCode.RECORD_EXISTS) {
           throw e;
         }
-        if (!told) {
+        if (!waitAnnounced) {
           session.printNotice("waiting for another backup task; 'millrace backup status' shows it");
         }
         session.stop().pause(PAUSE);
@@ -91,7 +91,7 @@ final class TaskFollower {
         tokenReplaced = true;
       }
     }
-    try (Millrace store = session.access().open(session.home(), session.waiting())) {
+    try (Millrace store = session.access().open(session.home(), session.lockTimeout())) {
       return store.call(operation, request);
     }
   }

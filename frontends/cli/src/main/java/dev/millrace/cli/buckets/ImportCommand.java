@@ -63,7 +63,8 @@ public final class ImportCommand implements Command {
     ImportRun.Mode mode = mode(arguments);
     var access = ServerAccess.of(address, session::variable);
     var server = new S3Client(address.server(), access, Clock.system(), session.stop()::pause);
-    List<String> buckets = address.bucket().map(List::of).orElseGet(() -> all(server, address));
+    List<String> buckets =
+        address.bucket().map(List::of).orElseGet(() -> listSourceBuckets(server, address));
     try (ImportReport report = new ImportReport(session, mode)) {
       var run =
           new ImportRun(
@@ -91,7 +92,7 @@ public final class ImportCommand implements Command {
     }
   }
 
-  private static List<String> all(S3Client server, S3Address address) {
+  private static List<String> listSourceBuckets(S3Client server, S3Address address) {
     try {
       return server.buckets();
     } catch (MillraceException e) {

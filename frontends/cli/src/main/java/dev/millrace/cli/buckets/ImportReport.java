@@ -36,7 +36,7 @@ final class ImportReport implements ImportListener, AutoCloseable {
 
   /// The failures that affect only one key or bucket, after which the import continues with the
   /// next.
-  private static final Set<ErrorCode> OF_ONE_NAME =
+  private static final Set<ErrorCode> PER_ITEM_ERRORS =
       Set.of(
           ErrorCode.BAD_INPUT,
           ErrorCode.DIGEST_MISMATCH,
@@ -69,7 +69,7 @@ final class ImportReport implements ImportListener, AutoCloseable {
   private long receivedBytes;
 
   @GuardedBy("this")
-  private long present;
+  private long alreadyImported;
 
   @GuardedBy("this")
   private long failed;
@@ -102,7 +102,7 @@ final class ImportReport implements ImportListener, AutoCloseable {
       work.run();
       return true;
     } catch (MillraceException e) {
-      if (!OF_ONE_NAME.contains(e.code())) {
+      if (!PER_ITEM_ERRORS.contains(e.code())) {
         throw e;
       }
       synchronized (this) {
@@ -130,18 +130,18 @@ final class ImportReport implements ImportListener, AutoCloseable {
   @Override
   public synchronized void count(Count what) {
     switch (what) {
-      case PRESENT -> present++;
+      case PRESENT -> alreadyImported++;
       case REPAIRED -> repaired++;
       case REMOVED -> removed++;
     }
-    show();
+    updateProgress();
   }
 
   @Override
   public synchronized void received(long count) {
     session.stop().check();
     receivedBytes += count;
-    show();
+    updateProgress();
   }
 
   @Override
@@ -153,15 +153,15 @@ final class ImportReport implements ImportListener, AutoCloseable {
       bytes += version.sizeBytes();
     }
     copy.ifPresent(session::warnIfUnderReplicated);
-    show();
+    updateProgress();
   }
 
   @GuardedBy("this")
-  private void show() {
+  private void updateProgress() {
     progress.at(
         receivedBytes,
         -1,
-        (versions + markers + present)
+        (versions + markers + alreadyImported)
             + " versions"
             + (buckets.isEmpty() ? "" : ", at " + buckets.getLast()));
   }
@@ -173,7 +173,7 @@ final class ImportReport implements ImportListener, AutoCloseable {
     json.put("versions", versions);
     json.put("deleteMarkers", markers);
     json.put("bytes", bytes);
-    json.put("present", present);
+    json.put("present", alreadyImported);
     json.put("failed", failed);
     json.put("different", different);
     json.put("repaired", repaired);
@@ -210,7 +210,7 @@ final class ImportReport implements ImportListener, AutoCloseable {
                 ByteUnits.format(bytes),
                 Printable.count(markers, "delete marker"),
                 Printable.count(buckets.size(), "bucket"),
-                present,
+                alreadyImported,
                 failed);
     return switch (mode) {
       case IMPORT ->

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 public final class KeepCommand implements Command {
   private static final String ALWAYS = "always";
   private static final String BY_REQUESTS = "by-requests";
-  private static final String NEXT_LINE = "\n              ";
+  private static final String CONTINUATION_INDENT = "\n              ";
 
   @Override
   public void define(Syntax syntax) {
@@ -76,19 +76,19 @@ public final class KeepCommand implements Command {
       session.printJson(fields);
     } else {
       session.line(text(effect.rule(), versioning));
-      state(effect, dryRun, session);
+      printEffect(effect, dryRun, session);
     }
   }
 
-  private static void state(RuleEffect effect, boolean dryRun, Session session) {
+  private static void printEffect(RuleEffect effect, boolean dryRun, Session session) {
     String will = dryRun ? " would" : " will";
-    String least = effect.complete() ? "" : "at least ";
+    String atLeast = effect.complete() ? "" : "at least ";
     if (effect.dueVersions() > 0) {
       String time = session.time(effect.notBeforeMillis());
       session.line(
           "%s%s (%s)%s be permanently deleted starting %s"
               .formatted(
-                  least,
+                  atLeast,
                   Printable.count(effect.dueVersions(), "stored version"),
                   ByteUnits.format(effect.dueBytes()),
                   will,
@@ -96,7 +96,7 @@ public final class KeepCommand implements Command {
     }
     if (effect.laterVersions() > 0 || !effect.complete()) {
       session.line(
-          least
+          atLeast
               + Printable.count(effect.laterVersions(), "stored version")
               + will
               + " be destroyed later");
@@ -147,7 +147,7 @@ public final class KeepCommand implements Command {
           case OFF -> "not kept (versioning is off)";
         };
     return "files:        "
-        + String.join(NEXT_LINE, rule.limits(false, files))
+        + String.join(CONTINUATION_INDENT, rule.limits(false, files))
         + "\nold versions: "
         + oldVersions;
   }
@@ -160,6 +160,6 @@ public final class KeepCommand implements Command {
         rule.byRequests()
             ? "by requests" + age.map(text -> ", and at least " + text).orElse("")
             : age.orElse(ALWAYS);
-    return String.join(NEXT_LINE, rule.limits(true, byKeepRule));
+    return String.join(CONTINUATION_INDENT, rule.limits(true, byKeepRule));
   }
 }

@@ -18,8 +18,8 @@ public final class MakeBucketCommand implements Command {
   @Override
   public void define(Syntax syntax) {
     syntax
-        .value("POLICY", PolicyArguments.FORMS, "--policy")
-        .flag(PolicyArguments.FORCE, "--force")
+        .value("POLICY", PolicyArguments.POLICY_HELP, "--policy")
+        .flag(PolicyArguments.FORCE_HELP, "--force")
         .words("BUCKET…", 1, Syntax.ANY, "Names")
         .example("millrace mb lab --policy \"replicated(1)\"")
         .example("millrace mb cold --policy \"erasure(4,2)\"");

@@ -16,9 +16,9 @@ import java.util.Optional;
 /// Parses the storage policy (replication or erasure coding) given to the `mb` and `policy`
 /// commands, and prints explanations of policies.
 public final class PolicyArguments {
-  static final String FORMS =
+  static final String POLICY_HELP =
       "The storage policy: replicated(COPIES), erasure(DATA,PARITY), or auto, which keeps one copy per machine, up to three";
-  static final String FORCE =
+  static final String FORCE_HELP =
       "Accept a policy that needs more machines than the cluster currently has";
 
   private PolicyArguments() {}
@@ -45,13 +45,14 @@ public final class PolicyArguments {
   /// current number of machines.
   static void explain(Bucket bucket, Session session, int machines) {
     StoragePolicy policy = bucket.policy();
-    Optional<String> more =
+    Optional<String> advice =
         policy instanceof StoragePolicy.Erasure
             ? PolicyAdvice.warning(policy, machines)
             : PolicyAdvice.suggestion(machines);
     session.printNotice(
         "bucket '%s': %s%s"
-            .formatted(bucket.name(), describe(policy), more.map(text -> "; " + text).orElse("")));
+            .formatted(
+                bucket.name(), describe(policy), advice.map(text -> "; " + text).orElse("")));
   }
 
   /// Returns the number of failure domains that store data, or 0 outside a cluster or if the caller
@@ -69,7 +70,7 @@ public final class PolicyArguments {
   }
 
   /// The caller's buckets that are erasure-coded.
-  public static List<Bucket> striped(Session session) {
+  public static List<Bucket> erasureCodedBuckets(Session session) {
     try {
       return session.files().buckets().stream()
           .filter(bucket -> bucket.policy() instanceof StoragePolicy.Erasure)

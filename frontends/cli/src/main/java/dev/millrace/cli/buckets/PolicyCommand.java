@@ -24,8 +24,8 @@ public final class PolicyCommand implements Command {
             "WHEN",
             "'always' rejects an upload unless all of its copies can be written; 'if-possible' accepts it with fewer copies",
             "--full-writes")
-        .flag(PolicyArguments.FORCE, "--force")
-        .words("BUCKET [POLICY]", 1, 2, PolicyArguments.FORMS)
+        .flag(PolicyArguments.FORCE_HELP, "--force")
+        .words("BUCKET [POLICY]", 1, 2, PolicyArguments.POLICY_HELP)
         .example("millrace policy photos \"replicated(3)\"");
   }
 

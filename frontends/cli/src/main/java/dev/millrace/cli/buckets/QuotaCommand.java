@@ -47,7 +47,7 @@ public final class QuotaCommand implements Command {
             "size                " + QuotaArguments.used(usage.usedBytes(), usage.limitBytes()),
             "files               "
                 + usage.usedFiles()
-                + usage.limitFiles().map(most -> " of " + most).orElse(", no limit"),
+                + usage.limitFiles().map(limit -> " of " + limit).orElse(", no limit"),
             "old versions        "
                 + (usage.usedFiles() - usage.currentFiles())
                 + " of these, with "

@@ -55,11 +55,11 @@ public final class CatalogRepairCommand implements Command {
         switch (action) {
           case "restore" ->
               cluster
-                  ? access.restoreCluster(session.home(), upTo, force, session.waiting())
-                  : access.restoreCatalog(session.home(), upTo, session.waiting());
-          case "rebuild" -> access.rebuildCatalog(session.home(), force, session.waiting());
+                  ? access.restoreCluster(session.home(), upTo, force, session.lockTimeout())
+                  : access.restoreCatalog(session.home(), upTo, session.lockTimeout());
+          case "rebuild" -> access.rebuildCatalog(session.home(), force, session.lockTimeout());
           default ->
-              access.undoCatalog(session.home(), arguments.optionalWord(1), session.waiting());
+              access.undoCatalog(session.home(), arguments.optionalWord(1), session.lockTimeout());
         });
   }
 

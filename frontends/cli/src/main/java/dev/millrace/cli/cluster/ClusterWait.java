@@ -9,33 +9,36 @@ import java.util.function.Function;
 
 /// Waits for a change in a cluster, and tells the user what it is waiting for.
 final class ClusterWait {
-  private static final Duration PAUSE = Duration.ofMillis(250);
-  private static final Duration TOLD_EVERY = Duration.ofSeconds(5);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
+  private static final Duration MESSAGE_INTERVAL = Duration.ofSeconds(5);
 
   private ClusterWait() {}
 
   /// Polls the cluster's status until a condition holds.
   ///
-  /// @param missing describes what is still awaited, or returns empty when the wait is over
+  /// @param stillAwaited describes what is still awaited, or returns empty when the wait is over
   /// @return the status that ended the wait
   /// @throws MillraceException CANCELLED if the command is interrupted
-  static ClusterStatus until(Session session, Function<ClusterStatus, Optional<String>> missing) {
+  static ClusterStatus until(
+      Session session, Function<ClusterStatus, Optional<String>> stillAwaited) {
     Clock clock = Clock.system();
-    String told = "";
+    String lastMessage = "";
     long nextNanos = clock.nanoTime();
     while (true) {
       ClusterStatus status = session.clusterStatus();
-      Optional<String> what = missing.apply(status);
+      Optional<String> what = stillAwaited.apply(status);
       if (what.isEmpty()) {
         return status;
       }
-      if (!what.get().equals(told) && clock.nanoTime() - nextNanos >= 0) {
+      if (!what.get().equals(lastMessage) && clock.nanoTime() - nextNanos >= 0) {
         session.printNotice(
-            "waiting for " + what.get() + (told.isEmpty() ? " (Ctrl-C only stops waiting)" : ""));
-        told = what.get();
-        nextNanos = clock.nanoTime() + TOLD_EVERY.toNanos();
+            "waiting for "
+                + what.get()
+                + (lastMessage.isEmpty() ? " (Ctrl-C only stops waiting)" : ""));
+        lastMessage = what.get();
+        nextNanos = clock.nanoTime() + MESSAGE_INTERVAL.toNanos();
       }
-      session.stop().pause(PAUSE);
+      session.stop().pause(POLL_INTERVAL);
     }
   }
 }

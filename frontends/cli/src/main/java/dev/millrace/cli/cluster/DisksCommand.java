@@ -53,7 +53,7 @@ public final class DisksCommand implements Command {
     List<String> paths =
         arguments.words().stream()
             .skip(1)
-            .map(word -> text(session.path(word).normalize()))
+            .map(word -> requireUtf8(session.path(word).normalize()))
             .toList();
     if (action.equals("remove")) {
       remove(paths, session);
@@ -88,7 +88,7 @@ public final class DisksCommand implements Command {
     }
   }
 
-  private static String text(Path path) {
+  private static String requireUtf8(Path path) {
     if (!PathNames.isText(path)) {
       throw MillraceException.invalid(
           "disk " + PathNames.shown(path) + ": its name is not valid UTF-8: rename it");

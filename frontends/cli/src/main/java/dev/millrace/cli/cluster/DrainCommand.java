@@ -36,14 +36,14 @@ public final class DrainCommand implements Command {
           Map.of("draining", node.toString()), "node " + node.brief() + " is draining");
       return;
     }
-    var _ = ClusterWait.until(session, status -> left(status, node));
+    var _ = ClusterWait.until(session, status -> stillAwaited(status, node));
     session.printResult(
         Map.of("drained", node.toString()),
         "node %s is drained: run 'millrace remove %s' to remove it from the cluster"
             .formatted(node.brief(), node.brief()));
   }
 
-  private static Optional<String> left(ClusterStatus status, NodeId node) {
+  private static Optional<String> stillAwaited(ClusterStatus status, NodeId node) {
     if (status.named(node.toString()).standing() == Standing.DRAINED) {
       return Optional.empty();
     }

@@ -94,7 +94,10 @@ public final class HealthCommand implements Command {
   /// none is used.
   private static void policies(Session session, int machines) {
     List<StoragePolicy> used =
-        PolicyArguments.striped(session).stream().map(Bucket::policy).distinct().toList();
+        PolicyArguments.erasureCodedBuckets(session).stream()
+            .map(Bucket::policy)
+            .distinct()
+            .toList();
     used.forEach(policy -> session.line("policy: " + PolicyArguments.describe(policy)));
     if (used.isEmpty()) {
       PolicyAdvice.suggestion(machines).ifPresent(text -> session.line("policy: " + text));

@@ -84,7 +84,7 @@ public final class MastersCommand implements Command {
       throw new UsageException(
           "recover makes this stopped node the only master, and discards any changes that only the other masters had: if they are permanently lost, confirm with --only-me");
     }
-    long lineage = session.access().recoverMasters(session.home(), session.waiting());
+    long lineage = session.access().recoverMasters(session.home(), session.lockTimeout());
     session.printResult(
         Map.of("lineage", lineage),
         "this node is now the only master: start it with 'millrace up', then check 'millrace health'");
@@ -96,8 +96,9 @@ public final class MastersCommand implements Command {
     } else {
       ClusterText.masters(status).print(session.out());
     }
-    long wanted = status.members().stream().filter(member -> member.has(Role.MASTER)).count();
-    if (status.masters().size() == 2 && wanted <= 2) {
+    long nodesWithMasterRole =
+        status.members().stream().filter(member -> member.has(Role.MASTER)).count();
+    if (status.masters().size() == 2 && nodesWithMasterRole <= 2) {
       session.printNotice(
           "masters: two are less reliable than one, because the cluster stops if either fails: add a third with 'millrace masters add NODE', or remove one with 'millrace masters remove NODE' while both are running");
     }

@@ -17,7 +17,7 @@ public final class MonitorsCommand implements Command {
   public void run(Arguments arguments, Session session) {
     List<MonitorStatus> monitors = session.millrace().admin().cluster().monitors();
     if (session.json()) {
-      session.printJson(monitors.stream(), monitor -> shape(monitor));
+      session.printJson(monitors.stream(), monitor -> toJson(monitor));
       return;
     }
     if (monitors.isEmpty()) {
@@ -50,17 +50,17 @@ public final class MonitorsCommand implements Command {
     return pid == 0 ? "-" : Long.toString(pid);
   }
 
-  private static Map<String, Object> shape(MonitorStatus monitor) {
+  private static Map<String, Object> toJson(MonitorStatus monitor) {
     Map<String, Object> fields = new LinkedHashMap<>();
     fields.put("machine", monitor.machine());
     fields.put("host", monitor.host());
     fields.put("state", monitor.state().toString());
     fields.put("pid", monitor.table().pid());
-    fields.put("nodes", monitor.table().processes().stream().map(MonitorsCommand::shape).toList());
+    fields.put("nodes", monitor.table().processes().stream().map(MonitorsCommand::toJson).toList());
     return fields;
   }
 
-  private static Map<String, Object> shape(ProcessTable.Entry node) {
+  private static Map<String, Object> toJson(ProcessTable.Entry node) {
     Map<String, Object> fields = new LinkedHashMap<>();
     fields.put("home", node.home());
     fields.put("state", node.state().toString());

@@ -24,10 +24,10 @@ public final class NodesCommand implements Command {
     session
         .cluster()
         .status()
-        .ifPresentOrElse(status -> ofCluster(status, session), () -> ofOneMachine(session));
+        .ifPresentOrElse(status -> showCluster(status, session), () -> showStandalone(session));
   }
 
-  private static void ofCluster(ClusterStatus status, Session session) {
+  private static void showCluster(ClusterStatus status, Session session) {
     if (session.json()) {
       try (JsonOut out = JsonOut.array(session.out())) {
         for (NodeStatus node : status.nodes()) {
@@ -42,7 +42,7 @@ public final class NodesCommand implements Command {
     session.line(ClusterText.redundancy(status.redundancy()));
   }
 
-  private static void ofOneMachine(Session session) {
+  private static void showStandalone(Session session) {
     Optional<String> level = session.millrace().admin().sandboxLevel().map(SandboxLevel::label);
     session.list(
         session.millrace().admin().nodes().stream(),

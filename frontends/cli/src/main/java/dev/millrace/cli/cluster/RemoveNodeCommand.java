@@ -43,7 +43,7 @@ public final class RemoveNodeCommand implements Command {
     Removal unforced = arguments.flag("--lost") ? Removal.LOST : Removal.DRAINED;
     Removal removal = arguments.flag("--force") ? Removal.FORCED : unforced;
     if (removal == Removal.LOST) {
-      awaitVerdict(member, session);
+      waitWhileSuspect(member, session);
     }
     session.cluster().remove(member.id(), removal);
     session.printResult(
@@ -57,7 +57,7 @@ public final class RemoveNodeCommand implements Command {
 
   /// Waits while the node is *suspect*, which means that it has recently stopped responding. Within
   /// a few seconds, it is either marked as lost or responds again.
-  private static void awaitVerdict(Member member, Session session) {
+  private static void waitWhileSuspect(Member member, Session session) {
     ClusterWait.until(
         session,
         status ->

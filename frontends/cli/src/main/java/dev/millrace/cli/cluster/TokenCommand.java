@@ -15,13 +15,16 @@ import java.util.Set;
 
 /// Creates, lists and revokes the tokens with which nodes join a cluster.
 public final class TokenCommand implements Command {
-  private static final String ROLES = "storage,gateway,balancer,worker";
+  private static final String DEFAULT_ROLES = "storage,gateway,balancer,worker";
   private static final int MAX_USES = 999_999_999;
 
   @Override
   public void define(Syntax syntax) {
     syntax
-        .value("ROLES", "The roles that joining nodes may have (default: " + ROLES + ")", "--roles")
+        .value(
+            "ROLES",
+            "The roles that joining nodes may have (default: " + DEFAULT_ROLES + ")",
+            "--roles")
         .value("N", "How many nodes can join with this token (default: 1)", "--uses")
         .value("TIME", "How long the token stays valid (default: 1h)", "--expires")
         .actions("--*", "ls", "revoke ID")
@@ -46,7 +49,7 @@ public final class TokenCommand implements Command {
     int uses = arguments.count("--uses", MAX_USES).orElse(1);
     Duration lifetime =
         arguments.duration("--expires", "10min, 1h or 7d").orElse(Duration.ofHours(1));
-    Set<Role> roles = Role.parseAll(arguments.value("--roles").orElse(ROLES));
+    Set<Role> roles = Role.parseAll(arguments.value("--roles").orElse(DEFAULT_ROLES));
     String token = session.cluster().createToken(roles, uses, lifetime);
     session.printResult(Map.of("token", token), token);
     session.hint("the token is shown only once: run 'millrace up --join TOKEN' on the new machine");

@@ -114,9 +114,9 @@ public final class Arguments {
     return text;
   }
 
-  /// Reads a number from 1 to `most`.
-  public Optional<Integer> count(String option, int most) {
-    return value(option).map(text -> ValueParser.count(option, text, most));
+  /// Reads a number from 1 to `max`.
+  public Optional<Integer> count(String option, int max) {
+    return value(option).map(text -> ValueParser.count(option, text, max));
   }
 
   /// Reads a whole number, whose range the caller checks.
@@ -148,12 +148,12 @@ public final class Arguments {
 
   /// Reads a lifetime. A unit is required, because a bare `30` would mean seconds.
   ///
-  /// @param endless the word that means no expiry, for which 0 is returned
-  public Optional<Long> lifetimeMillis(String option, String endless) {
-    String examples = "30d, 12h or 10min, or '" + endless + "'";
+  /// @param neverWord the word that means no expiry, for which 0 is returned
+  public Optional<Long> lifetimeMillis(String option, String neverWord) {
+    String examples = "30d, 12h or 10min, or '" + neverWord + "'";
     Optional<String> text =
-        matching(option, endless + "|0*[1-9]\\d*\\D+", "use a time such as " + examples);
-    return text.equals(Optional.of(endless))
+        matching(option, neverWord + "|0*[1-9]\\d*\\D+", "use a time such as " + examples);
+    return text.equals(Optional.of(neverWord))
         ? Optional.of(0L)
         : duration(option, examples).map(Duration::toMillis);
   }

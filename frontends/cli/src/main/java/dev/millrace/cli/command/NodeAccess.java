@@ -28,7 +28,7 @@ public interface NodeAccess {
   /// Connects to the home's running node, or opens the node in this process until the result is
   /// closed. Creates the home if it is missing. Fails with HOME_IN_USE, HOME_VERSION, KEY_MISSING
   /// or KEY_WRONG.
-  Millrace open(Path home, LockTimeout waiting);
+  Millrace open(Path home, LockTimeout lockTimeout);
 
   /// Makes an admin call about disks or the sandbox to the cluster node that runs in this home,
   /// even if that node doesn't serve the API.
@@ -38,7 +38,7 @@ public interface NodeAccess {
 
   /// Creates the home's folder before a login is saved in it. Fails with PRECONDITION_FAILED if the
   /// login would hide the home's data or node.
-  default void prepareLogin(Path home, LockTimeout waiting) {}
+  default void prepareLogin(Path home, LockTimeout lockTimeout) {}
 
   /// Occasionally refreshes the cluster information cached in a home that has no node. Never fails.
   ///
@@ -84,12 +84,13 @@ public interface NodeAccess {
   /// already running there.
   ///
   /// @return the exit status
-  int up(UpRequest request, LockTimeout waiting, Terminal terminal);
+  int up(UpRequest request, LockTimeout lockTimeout, Terminal terminal);
 
   /// Runs this PC as a volunteer for a cluster until the terminal is interrupted. Needs no home.
   ///
-  /// @param owner receives a message for the PC's owner whenever the volunteer's activity changes
-  void volunteer(VolunteerRequest request, Consumer<String> owner, Terminal terminal);
+  /// @param onStatusMessage receives a message for the PC's owner whenever the volunteer's activity
+  ///   changes
+  void volunteer(VolunteerRequest request, Consumer<String> onStatusMessage, Terminal terminal);
 
   /// The settings for running this PC as a volunteer.
   ///
@@ -154,7 +155,7 @@ public interface NodeAccess {
   /// the catalog is complete and newer than its copies.
   ///
   /// @param upTo restores the state at this moment; absent for the newest state
-  CatalogReport restoreCatalog(Path home, Optional<Instant> upTo, LockTimeout waiting);
+  CatalogReport restoreCatalog(Path home, Optional<Instant> upTo, LockTimeout lockTimeout);
 
   /// Restores a cluster's catalog from its copies into a master's home. The other nodes must be
   /// running. Fails with PRECONDITION_FAILED if a master still has a catalog.
@@ -162,27 +163,27 @@ public interface NodeAccess {
   /// @param forced whether to continue without nodes that don't respond, instead of failing with
   ///   UNAVAILABLE
   CatalogReport restoreCluster(
-      Path home, Optional<Instant> upTo, boolean forced, LockTimeout waiting);
+      Path home, Optional<Instant> upTo, boolean forced, LockTimeout lockTimeout);
 
   /// Rebuilds the catalog from the chunks alone; no node may run. Fails with HOME_IN_USE or
   /// KEY_MISSING.
   ///
   /// @param forced whether to rebuild even if the catalog is complete or there is a copy of it.
   ///   Otherwise this is INVALID_ARGUMENT
-  CatalogReport rebuildCatalog(Path home, boolean forced, LockTimeout waiting);
+  CatalogReport rebuildCatalog(Path home, boolean forced, LockTimeout lockTimeout);
 
   /// Puts back a catalog that a restore or rebuild replaced; no node may run. Fails with
   /// HOME_IN_USE, with CORRUPT_CATALOG, or with NO_SUCH_FILE when there is none.
   ///
   /// @param replaced the name of its folder; absent for the one that was replaced last
-  CatalogReport undoCatalog(Path home, Optional<String> replaced, LockTimeout waiting);
+  CatalogReport undoCatalog(Path home, Optional<String> replaced, LockTimeout lockTimeout);
 
   /// Makes this home's master the only voter of its cluster. The node must be stopped. Fails with
   /// HOME_IN_USE, or with PRECONDITION_FAILED if the home isn't a master's or the cluster has a
   /// leader.
   ///
   /// @return the cluster's new lineage, a number that increases with each recovery of its catalog
-  long recoverMasters(Path home, LockTimeout waiting);
+  long recoverMasters(Path home, LockTimeout lockTimeout);
 
   /// Opens a backup with its recovery key. Needs no home. Fails with KEY_WRONG.
   ///

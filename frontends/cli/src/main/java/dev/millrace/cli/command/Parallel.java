@@ -30,7 +30,7 @@ public final class Parallel implements AutoCloseable {
   /// Starts `transfer` as soon as the limit allows. If it throws, the other transfers are stopped,
   /// and the next call to this method or [#finish] rethrows the failure.
   public void start(long sizeBytes, Runnable transfer) {
-    check();
+    throwIfFailedOrStopped();
     int weight =
         sizeBytes <= SMALL_BYTES ? 1 : sizeBytes <= MIDDLE_BYTES ? MIDDLE_PERMITS : LARGE_PERMITS;
     try {
@@ -62,10 +62,10 @@ public final class Parallel implements AutoCloseable {
   /// Waits for all transfers.
   public void finish() {
     threads.close();
-    check();
+    throwIfFailedOrStopped();
   }
 
-  private void check() {
+  private void throwIfFailedOrStopped() {
     RuntimeException first = failure.get();
     if (first != null) {
       throw first;

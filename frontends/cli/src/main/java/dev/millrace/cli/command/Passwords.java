@@ -20,7 +20,7 @@ public final class Passwords {
   /// for the password.
   public static String read(Arguments arguments, Session session) {
     String password =
-        arguments.flag("--password-stdin") ? firstLine(session.terminal().in()) : ask(session);
+        arguments.flag("--password-stdin") ? firstLine(session.terminal().in()) : prompt(session);
     if (password.isEmpty()) {
       throw new UsageException("the password is empty: enter it");
     }
@@ -34,7 +34,7 @@ public final class Passwords {
         : Optional.empty();
   }
 
-  private static String ask(Session session) {
+  private static String prompt(Session session) {
     Console console = session.console();
     if (console == null) {
       throw new UsageException(

@@ -24,8 +24,11 @@ public record SelectedObjects(BucketName bucket, KeySelection selection, boolean
   public static SelectedObjects of(
       Files files, ObjectName name, SelectionOptions options, boolean allVersions) {
     if (KeyPattern.isIn(name.path())) {
-      KeySelection itself = KeySelection.literal(name.path(), options.reach(), KeyFilter.ALL);
-      if (!new SelectedObjects(name.bucket(), itself, allVersions).list(files).hasNext()) {
+      KeySelection literalSelection =
+          KeySelection.literal(name.path(), options.reach(), KeyFilter.ALL);
+      if (!new SelectedObjects(name.bucket(), literalSelection, allVersions)
+          .list(files)
+          .hasNext()) {
         KeySelection matching =
             KeySelection.matching(name.path(), options.reach(), options.filter());
         return new SelectedObjects(name.bucket(), matching, allVersions);
@@ -55,11 +58,12 @@ public record SelectedObjects(BucketName bucket, KeySelection selection, boolean
     return new StoredSelection(files, bucket, selection, allVersions);
   }
 
-  /// Lists the selected objects, and throws the error from [#nothing] if there are none.
+  /// Lists the selected objects, and throws the error from [#emptySelectionError] if there are
+  /// none.
   public Iterator<Listed> listOrFail(Files files) {
     Iterator<Listed> listing = list(files);
     if (!listing.hasNext()) {
-      throw nothing(files);
+      throw emptySelectionError(files);
     }
     return listing;
   }
@@ -70,7 +74,7 @@ public record SelectedObjects(BucketName bucket, KeySelection selection, boolean
 
   /// Returns the error for an empty selection. Its message points out a folder or a deleted object
   /// with this name.
-  public MillraceException nothing(Files files) {
+  public MillraceException emptySelectionError(Files files) {
     if (selection.wildcards() || !selection.filter().equals(KeyFilter.ALL)) {
       return NotFoundErrors.selected(toString(), bucket);
     }

@@ -51,10 +51,10 @@ public final class Session implements AutoCloseable {
   /// The default time to wait for another process to release the home. It is long enough for a
   /// command that stores large files to finish, and short enough that a script eventually fails
   /// instead of hanging.
-  private static final Duration WAIT = Duration.ofMinutes(10);
+  private static final Duration DEFAULT_LOCK_WAIT = Duration.ofMinutes(10);
 
   private final Terminal terminal;
-  private final Set<Shortfall> announced = ConcurrentHashMap.newKeySet();
+  private final Set<Shortfall> reportedShortfalls = ConcurrentHashMap.newKeySet();
   private final NodeAccess access;
   private final StandardOutput out;
   private final Arguments arguments;
@@ -187,7 +187,7 @@ public final class Session implements AutoCloseable {
             "the command line ignores MILLRACE_URL, and is using the local store in %s: to use that server, run 'millrace login URL'"
                 .formatted(home()));
       }
-      millrace = access.open(home(), waiting());
+      millrace = access.open(home(), lockTimeout());
     }
     return millrace;
   }
@@ -226,21 +226,21 @@ public final class Session implements AutoCloseable {
   }
 
   /// The options for waiting when another command has the home open.
-  public NodeAccess.LockTimeout waiting() {
-    Duration limit = arguments.duration("--wait", "30s, 5min or 0").orElse(WAIT);
+  public NodeAccess.LockTimeout lockTimeout() {
+    Duration limit = arguments.duration("--wait", "30s, 5min or 0").orElse(DEFAULT_LOCK_WAIT);
     return new NodeAccess.LockTimeout(limit, this::printNotice, stop);
   }
 
   /// Creates a progress bar, which is shown on a terminal or with `--progress`.
   ///
-  /// @param asked whether to show it in any case, unless `--no-progress` is given
-  public Progress progress(String task, boolean asked) {
-    boolean person = interactive();
-    boolean wanted = person || asked || arguments.flag("--progress");
+  /// @param forceShow whether to show it in any case, unless `--no-progress` is given
+  public Progress progress(String task, boolean forceShow) {
+    boolean isTerminal = interactive();
+    boolean wanted = isTerminal || forceShow || arguments.flag("--progress");
     return new Progress(
         task,
         terminal.err(),
-        new Progress.Style(wanted && !arguments.flag("--no-progress"), person, columns()));
+        new Progress.Style(wanted && !arguments.flag("--no-progress"), isTerminal, columns()));
   }
 
   /// Progress for a command that prints other lines meanwhile, which would break a redrawn bar. It
@@ -370,13 +370,15 @@ public final class Session implements AutoCloseable {
 
   /// Runs `action` for each item. A failure that affects only one item is reported, and the others
   /// are still processed. A failure that affects all of them is thrown.
-  public <T> void each(Iterable<T> things, Consumer<T> action) {
-    each(things, action, this::report);
+  public <T> void each(Iterable<T> items, Consumer<T> action) {
+    each(items, action, this::report);
   }
 
-  /// Runs `action` for each item, and passes a failure that affects only that item to `failed`.
-  public <T> void each(Iterable<T> things, Consumer<T> action, Consumer<MillraceException> failed) {
-    for (T thing : things) {
+  /// Runs `action` for each item, and passes a failure that affects only that item to
+  /// `onItemFailure`.
+  public <T> void each(
+      Iterable<T> items, Consumer<T> action, Consumer<MillraceException> onItemFailure) {
+    for (T thing : items) {
       stop.check();
       try {
         action.accept(thing);
@@ -391,7 +393,7 @@ public final class Session implements AutoCloseable {
               INVALID_KEY,
               INVALID_ARGUMENT,
               NO_SUCH_JOB ->
-              failed.accept(e);
+              onItemFailure.accept(e);
           default -> throw e;
         }
       }
@@ -419,7 +421,7 @@ public final class Session implements AutoCloseable {
   /// many files it affects.
   public void warnIfUnderReplicated(ObjectInfo version) {
     Optional<Shortfall> shortfall = version.shortfall();
-    if (shortfall.isPresent() && announced.add(shortfall.get())) {
+    if (shortfall.isPresent() && reportedShortfalls.add(shortfall.get())) {
       printNotice("stored with " + shortfall.get());
     }
   }

@@ -41,11 +41,11 @@ record Subcommands(String command, List<String> usages) {
       return List.of();
     }
     String action = choose(arguments);
-    List<String> own =
+    List<String> ownTokens =
         List.of((action.isEmpty() ? usages.getFirst() : usageOf(action)).split(" ", -1));
-    List<String> named = List.of(String.join(" ", usages).split(" ", -1));
+    List<String> allTokens = List.of(String.join(" ", usages).split(" ", -1));
     return given.stream()
-        .filter(option -> !own.contains(named.contains(option) ? option : "--*"))
+        .filter(option -> !ownTokens.contains(allTokens.contains(option) ? option : "--*"))
         .toList();
   }
 

@@ -19,14 +19,14 @@ public interface Supervision {
 
   /// Runs a cluster on this machine until the terminal is interrupted.
   ///
-  /// @param told receives messages about what startup is waiting for, and about nodes that it
+  /// @param onMessage receives messages about what startup is waiting for, and about nodes that it
   ///   continues without
-  /// @param ready receives the nodes once they have started
+  /// @param onReady receives the nodes once they have started
   void local(
       LocalRequest request,
       Terminal terminal,
-      Consumer<String> told,
-      Consumer<List<LocalNode>> ready);
+      Consumer<String> onMessage,
+      Consumer<List<LocalNode>> onReady);
 
   /// Starts `millrace up` in a separate process session, and relays its output during startup.
   ///

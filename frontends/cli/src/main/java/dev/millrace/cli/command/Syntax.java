@@ -44,8 +44,8 @@ public final class Syntax {
   private int fewestWords;
   private int mostWords;
   private boolean verbatimAfterFirst;
-  private String notVerbatim = "";
-  private int ownWords = ANY;
+  private String verbatimDisablingOption = "";
+  private int unknownOptionsAllowedAfter = ANY;
 
   public Syntax(String name, String summary) {
     this.name = name;
@@ -68,18 +68,18 @@ public final class Syntax {
   /// An option without a value.
   ///
   /// @param names with their hyphens: a short name, a long name, or both
-  public Syntax flag(String text, String... names) {
-    return add(option(text, names).get());
+  public Syntax flag(String helpText, String... names) {
+    return add(option(helpText, names).get());
   }
 
   /// An option with a value.
-  public Syntax value(String label, String text, String... names) {
-    return add(option(text, names).hasArg().argName(label).get());
+  public Syntax value(String label, String helpText, String... names) {
+    return add(option(helpText, names).hasArg().argName(label).get());
   }
 
   /// An option with a value that can be given several times.
-  public Syntax values(String label, String text, String... names) {
-    Option option = option(text, names).hasArg().argName(label).get();
+  public Syntax values(String label, String helpText, String... names) {
+    Option option = option(helpText, names).hasArg().argName(label).get();
     repeatable.add(option);
     return add(option);
   }
@@ -92,8 +92,8 @@ public final class Syntax {
     return this;
   }
 
-  private static Option.Builder option(String text, String... names) {
-    Option.Builder option = Option.builder().desc(text);
+  private static Option.Builder option(String helpText, String... names) {
+    Option.Builder option = Option.builder().desc(helpText);
     for (String typed : names) {
       if (typed.startsWith("--")) {
         option.longOpt(typed.substring(2));
@@ -105,11 +105,11 @@ public final class Syntax {
   }
 
   /// Declares the positional arguments, and how many of them are allowed.
-  public Syntax words(String label, int fewest, int most, String text) {
+  public Syntax words(String label, int fewest, int most, String helpText) {
     fewestWords = fewest;
     mostWords = most;
     wordsLabel = label;
-    wordsText = text;
+    wordsText = helpText;
     return this;
   }
 
@@ -140,7 +140,7 @@ public final class Syntax {
   /// Treats everything after the first positional argument as positional too, even if it looks like
   /// an option, unless `option` is given.
   public Syntax verbatimAfterFirstWordUnless(String option) {
-    notVerbatim = option;
+    verbatimDisablingOption = option;
     verbatimAfterFirst = true;
     return this;
   }
@@ -148,7 +148,7 @@ public final class Syntax {
   /// Treats unknown options as positional arguments once this many positional arguments have been
   /// seen.
   public Syntax unknownOptionsAreWordsAfter(int words) {
-    ownWords = words;
+    unknownOptionsAllowedAfter = words;
     return this;
   }
 
@@ -185,7 +185,7 @@ public final class Syntax {
         .map(option ->
             new OptionLine(
                 option.getOpt() == null ? "" : "-" + option.getOpt(),
-                typed(option),
+                longName(option),
                 option.hasArg() ? option.getArgName() : "",
                 option.getDescription(),
                 repeatable.contains(option),
@@ -197,7 +197,9 @@ public final class Syntax {
     boolean verbatim =
         verbatimAfterFirst
             && args.stream()
-                .noneMatch(arg -> arg.equals(notVerbatim) || arg.startsWith(notVerbatim + "="));
+                .noneMatch(arg ->
+                    arg.equals(verbatimDisablingOption)
+                        || arg.startsWith(verbatimDisablingOption + "="));
     DefaultParser parser =
         DefaultParser.builder()
             .setAllowPartialMatching(false)
@@ -208,17 +210,18 @@ public final class Syntax {
       parsed =
           parser.parse(
               options,
-              (ownWords == ANY ? args : optionsFirst(args)).toArray(String[]::new),
+              (unknownOptionsAllowedAfter == ANY ? args : optionsFirst(args))
+                  .toArray(String[]::new),
               verbatim);
     } catch (UnrecognizedOptionException e) {
       throw unknown(e.getOption());
     } catch (MissingArgumentException e) {
       throw new UsageException(
-          "option '" + typed(e.getOption()) + "' needs a value: add one after it");
+          "option '" + longName(e.getOption()) + "' needs a value: add one after it");
     } catch (ParseException e) {
       throw new UsageException(String.valueOf(e.getMessage()));
     }
-    checkOnce(parsed.getOptions());
+    rejectRepeatedOptions(parsed.getOptions());
     checkText(parsed.getOptions());
     Arguments arguments = new Arguments(parsed, new Subcommands(name, usages), Set.of(), Map.of());
     List<String> words = arguments.words();
@@ -227,7 +230,7 @@ public final class Syntax {
     if (verbatim && !words.isEmpty() && looksLikeOption(words.getFirst())) {
       throw unknown(words.getFirst());
     }
-    check(words);
+    checkWordCount(words);
     return arguments;
   }
 
@@ -240,7 +243,8 @@ public final class Syntax {
       if (word.equals("--")) {
         rest.forEachRemaining(words::add);
       } else if (looksLikeOption(word)
-          && (words.size() < ownWords || options.hasOption(word.split("=", 2)[0]))) {
+          && (words.size() < unknownOptionsAllowedAfter
+              || options.hasOption(word.split("=", 2)[0]))) {
         own.add(word);
         if (options.hasOption(word) && options.getOption(word).hasArg() && rest.hasNext()) {
           own.add(rest.next());
@@ -270,7 +274,7 @@ public final class Syntax {
           "option '%s': GPUs are not supported: omit it to run on CPU cores"
               .formatted(Text.printable(word)));
     }
-    List<String> names = options.getOptions().stream().map(Syntax::typed).toList();
+    List<String> names = options.getOptions().stream().map(Syntax::longName).toList();
     String meant =
         SpellingSuggestion.suggestion(value > 0 ? word.substring(0, value) : word, names);
     return new UsageException(
@@ -282,12 +286,12 @@ public final class Syntax {
                 : meant));
   }
 
-  private void checkOnce(Option[] given) {
+  private void rejectRepeatedOptions(Option[] given) {
     Set<Option> seen = new HashSet<>();
     for (Option option : given) {
       if (!seen.add(option) && !repeatable.contains(option)) {
         throw new UsageException(
-            "option '" + typed(option) + "' is given twice: use only one of them");
+            "option '" + longName(option) + "' is given twice: use only one of them");
       }
     }
   }
@@ -296,7 +300,7 @@ public final class Syntax {
     for (Option option : given) {
       // Options that take a file name are exempt, because file names can contain any bytes.
       if (option.hasArg() && !FILE_LABELS.contains(option.getArgName())) {
-        requireText("option", typed(option) + "=" + option.getValue(""));
+        requireText("option", longName(option) + "=" + option.getValue(""));
       }
     }
   }
@@ -309,7 +313,7 @@ public final class Syntax {
     }
   }
 
-  private void check(List<String> words) {
+  private void checkWordCount(List<String> words) {
     if (words.size() < fewestWords) {
       throw new UsageException("too few arguments: expected " + wordsLabel);
     }
@@ -318,7 +322,7 @@ public final class Syntax {
     }
   }
 
-  private static String typed(Option option) {
+  private static String longName(Option option) {
     return "--" + option.getLongOpt();
   }
 }

@@ -7,15 +7,15 @@ import java.util.function.Supplier;
 public final class UsageException extends RuntimeException {
   private static final long serialVersionUID = 1;
 
-  private final boolean whole;
+  private final boolean complete;
 
   public UsageException(String message) {
     this(message, false);
   }
 
-  private UsageException(String message, boolean whole) {
+  private UsageException(String message, boolean complete) {
     super(message);
-    this.whole = whole;
+    this.complete = complete;
   }
 
   /// Returns a usage error for the arguments of a program. The message is printed unchanged, and
@@ -35,6 +35,6 @@ public final class UsageException extends RuntimeException {
 
   /// Whether the message is complete, so that no help page needs to be mentioned.
   public boolean whole() {
-    return whole;
+    return complete;
   }
 }

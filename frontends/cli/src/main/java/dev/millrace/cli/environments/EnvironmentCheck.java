@@ -32,20 +32,21 @@ final class EnvironmentCheck {
   /// file in the package.
   private static final int RECORD_BYTES = (int) (32 * ByteUnits.MIB);
 
-  private final String word;
+  private final String source;
 
   /// The symbolic links seen so far that may lead outside the environment.
-  private final Set<String> links = new HashSet<>();
+  private final Set<String> escapingLinks = new HashSet<>();
+
   private boolean hasPrograms;
 
-  /// @param word the environment's source as the user typed it, for error messages
-  EnvironmentCheck(String word) {
-    this.word = word;
+  /// @param source the environment's source as the user typed it, for error messages
+  EnvironmentCheck(String source) {
+    this.source = source;
   }
 
   /// Checks a packed environment.
-  static void archive(String word, Path file, StopSignal stop) throws IOException {
-    EnvironmentCheck check = new EnvironmentCheck(word);
+  static void archive(String source, Path file, StopSignal stop) throws IOException {
+    EnvironmentCheck check = new EnvironmentCheck(source);
     try (InputStream bytes = Files.newInputStream(file)) {
       try (var tar = new TarArchiveInputStream(Compression.decompress(bytes))) {
         for (TarArchiveEntry entry; (entry = tar.getNextEntry()) != null; ) {
@@ -77,7 +78,7 @@ final class EnvironmentCheck {
   private void requireUnpackable(String name, TarArchiveEntry entry) {
     boolean outside = ("/" + name + "/").contains("/../");
     for (int end = name.indexOf('/'); end >= 0; end = name.indexOf('/', end + 1)) {
-      outside |= links.contains(name.substring(0, end));
+      outside |= escapingLinks.contains(name.substring(0, end));
     }
     if (outside || entry.isCharacterDevice() || entry.isBlockDevice()) {
       throw refused(
@@ -87,7 +88,7 @@ final class EnvironmentCheck {
               + ": specify the environment's folder, or pack it with conda-pack");
     }
     if (entry.isSymbolicLink() && entry.getLinkName().matches("(?s)/.*|(.*/)?\\.\\.(/.*)?")) {
-      links.add(name);
+      escapingLinks.add(name);
     }
   }
 
@@ -135,6 +136,6 @@ final class EnvironmentCheck {
   }
 
   MillraceException refused(String whyAndRemedy) {
-    return MillraceException.invalid(Text.printable(word) + ": " + whyAndRemedy);
+    return MillraceException.invalid(Text.printable(source) + ": " + whyAndRemedy);
   }
 }

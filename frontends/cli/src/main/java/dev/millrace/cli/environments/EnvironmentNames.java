@@ -24,30 +24,30 @@ public final class EnvironmentNames {
 
   /// Resolves a name. A name that contains `/` is the `BUCKET/KEY` of any stored file, and any
   /// other name is looked up in the caller's own folder.
-  static ObjectRef of(String word, Session session) {
-    if (word.startsWith(ImageReference.SCHEME)) {
+  static ObjectRef of(String typedName, Session session) {
+    if (typedName.startsWith(ImageReference.SCHEME)) {
       throw ValueParser.invalidValue(
           "environment",
-          word,
+          typedName,
           "it is an image reference, not a name: store the image with 'millrace environments add NAME %s', and then use NAME"
-              .formatted(Text.printable(word)));
+              .formatted(Text.printable(typedName)));
     }
-    if (word.contains("/")) {
-      ObjectName name = ObjectName.parse(word);
+    if (typedName.contains("/")) {
+      ObjectName name = ObjectName.parse(typedName);
       if (name.folder()) {
         throw ValueParser.invalidValue(
-            "environment", word, "it is a folder: use NAME or BUCKET/KEY");
+            "environment", typedName, "it is a folder: use NAME or BUCKET/KEY");
       }
       return name.ref(Optional.empty());
     }
-    if (!word.matches("\\w[\\w.+-]{0,127}")) {
+    if (!typedName.matches("\\w[\\w.+-]{0,127}")) {
       throw ValueParser.invalidValue(
           "environment",
-          word,
+          typedName,
           "invalid name: use letters, digits and . _ + -, or write BUCKET/KEY");
     }
     ObjectName folder = ownFolder(session);
-    return ObjectRef.current(folder.bucket(), new ObjectKey(folder.path() + word));
+    return ObjectRef.current(folder.bucket(), new ObjectKey(folder.path() + typedName));
   }
 
   /// Returns the folder for the caller's own environments, which is in the account's bucket. The
@@ -62,8 +62,8 @@ public final class EnvironmentNames {
 
   /// Resolves an environment that must exist. The result doesn't specify a version, so each job
   /// uses the current one.
-  public static ObjectRef existing(String word, Session session) {
-    ObjectRef name = of(word, session);
+  public static ObjectRef existing(String typedName, Session session) {
+    ObjectRef name = of(typedName, session);
     try {
       var _ = session.files().stat(name);
       return name;
@@ -74,26 +74,26 @@ public final class EnvironmentNames {
       throw new MillraceException(
           e.code(),
           "environment '%s': no such environment: see 'millrace environments ls', or store it with 'millrace environments add'"
-              .formatted(Text.printable(word)),
+              .formatted(Text.printable(typedName)),
           e);
     }
   }
 
   /// Returns the current version, if there is one. Call this before building or pulling an
   /// environment, so that a wrong name is reported at once.
-  static Optional<ObjectInfo> current(String word, ObjectRef name, Session session) {
+  static Optional<ObjectInfo> current(String typedName, ObjectRef name, Session session) {
     try {
       return Optional.of(session.files().stat(name));
     } catch (MillraceException e) {
       if (e.code() == ErrorCode.NO_SUCH_KEY) {
         return Optional.empty();
       }
-      throw e.code() != ErrorCode.NO_SUCH_BUCKET || word.contains("/")
+      throw e.code() != ErrorCode.NO_SUCH_BUCKET || typedName.contains("/")
           ? e
           : new MillraceException(
               e.code(),
               "environment '%s': your account has no bucket of its own: use BUCKET/KEY in place of the name"
-                  .formatted(word),
+                  .formatted(typedName),
               e);
     }
   }

@@ -39,12 +39,12 @@ final class EnvironmentPacker {
   private final List<Path> prefixes;
   private final EnvironmentCheck check;
   private final Session session;
-  private final List<String> leaving = new ArrayList<>();
+  private final List<String> linksLeadingOutside = new ArrayList<>();
 
-  /// @param word the environment's source as the user typed it, for error messages
-  EnvironmentPacker(String word, Path folder, Session session) throws IOException {
+  /// @param source the environment's source as the user typed it, for error messages
+  EnvironmentPacker(String source, Path folder, Session session) throws IOException {
     this.root = folder.toRealPath();
-    this.check = new EnvironmentCheck(word);
+    this.check = new EnvironmentCheck(source);
     this.session = session;
     // The environment's scripts may refer to either the real path or the typed one.
     Path typed = folder.toAbsolutePath().normalize();
@@ -81,10 +81,10 @@ final class EnvironmentPacker {
       throw Objects.requireNonNull(e.getCause());
     }
     check.finish();
-    if (!leaving.isEmpty()) {
+    if (!linksLeadingOutside.isEmpty()) {
       session.printNotice(
           "links that point outside the environment won't work on the workers: "
-              + EachNames.listed(leaving));
+              + EachNames.listed(linksLeadingOutside));
     }
   }
 
@@ -135,7 +135,7 @@ final class EnvironmentPacker {
     if (prefixes.stream().noneMatch(reached::startsWith)
         && !EnvironmentCheck.isOnWorkers(reached.toString())
         && Files.exists(path)) {
-      leaving.add(name);
+      linksLeadingOutside.add(name);
     }
     var entry = new TarArchiveEntry(name, TarConstants.LF_SYMLINK);
     entry.setLinkName(target.toString());

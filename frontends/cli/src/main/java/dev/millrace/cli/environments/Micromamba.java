@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 /// Builds a conda environment from its `environment.yml` by running `micromamba`. The build runs on
 /// this machine, because sandboxes have no network access.
 final class Micromamba {
-  private static final long LOOK_MILLIS = 100;
+  private static final long POLL_MILLIS = 100;
 
   private Micromamba() {}
 
@@ -40,7 +40,7 @@ final class Micromamba {
       process.getOutputStream().close();
       Thread messages = Thread.ofVirtual().start(() -> show(process.getInputStream(), session));
       while (process.isAlive()) {
-        session.stop().pause(Duration.ofMillis(LOOK_MILLIS));
+        session.stop().pause(Duration.ofMillis(POLL_MILLIS));
       }
       Waits.uninterrupted(messages::join);
     } finally {
@@ -65,11 +65,11 @@ final class Micromamba {
   /// Finds the micromamba executable on the `PATH` or in `MAMBA_EXE`. Its shell hook sets that
   /// variable, and may leave the tool off the `PATH`.
   private static Path find(Path file, Session session) {
-    Terminal.ProcessContext around = session.terminal().context();
+    Terminal.ProcessContext context = session.terminal().context();
     return Stream.concat(
-            Stream.of(around.variable("PATH").orElse("").split(":", -1))
+            Stream.of(context.variable("PATH").orElse("").split(":", -1))
                 .map(folder -> Path.of(folder, "micromamba")),
-            around.variable("MAMBA_EXE").map(Path::of).stream())
+            context.variable("MAMBA_EXE").map(Path::of).stream())
         .filter(tool -> tool.isAbsolute() && Files.isExecutable(tool))
         .findFirst()
         .orElseThrow(() ->

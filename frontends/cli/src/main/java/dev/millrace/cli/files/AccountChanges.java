@@ -61,7 +61,7 @@ final class AccountChanges {
   }
 
   private record Move(String from, String to) {
-    boolean takes(String name) {
+    boolean appliesTo(String name) {
       return from.endsWith("/") ? name.startsWith(from) : name.equals(from);
     }
   }
@@ -81,7 +81,7 @@ final class AccountChanges {
   /// The versions that the account wrote after the requested time.
   private final Set<VersionId> ownWrites = new HashSet<>();
 
-  private final Set<VersionId> copied = new HashSet<>();
+  private final Set<VersionId> copySources = new HashSet<>();
   private final Map<JobId, String> jobOwners = new HashMap<>();
   private final Map<ObjectKey, List<VersionId>> destroyed = new LinkedHashMap<>();
 
@@ -89,15 +89,19 @@ final class AccountChanges {
   private final Map<ObjectKey, List<VersionId>> written = new HashMap<>();
 
   /// The keys that the account has changed and that haven't been passed to `visit` yet.
-  private final Set<ObjectKey> touched = new LinkedHashSet<>();
+  private final Set<ObjectKey> unvisitedChangedKeys = new LinkedHashSet<>();
 
-  private final boolean everywhere;
+  private final boolean includeUnselectedNames;
   private final List<Move> ownMoves = new ArrayList<>();
   private boolean userActed;
 
   private AccountChanges(
-      Files files, SelectedObjects selected, String user, Instant since, boolean everywhere) {
-    this.everywhere = everywhere;
+      Files files,
+      SelectedObjects selected,
+      String user,
+      Instant since,
+      boolean includeUnselectedNames) {
+    this.includeUnselectedNames = includeUnselectedNames;
     this.files = files;
     this.selected = selected;
     this.user = user;
@@ -106,13 +110,18 @@ final class AccountChanges {
 
   /// Reads the audit log, which requires an administrator.
   ///
-  /// @param everywhere whether versions have been moved, so that entries about other names are
-  ///   relevant too
+  /// @param includeUnselectedNames whether versions have been moved, so that entries about other
+  ///   names are relevant too
   /// @throws MillraceException NO_SUCH_RECORD if the log has no entries for the account since that
   ///   time
   static AccountChanges read(
-      Session session, SelectedObjects selected, String user, Instant since, boolean everywhere) {
-    var changes = new AccountChanges(session.files(), selected, user, since, everywhere);
+      Session session,
+      SelectedObjects selected,
+      String user,
+      Instant since,
+      boolean includeUnselectedNames) {
+    var changes =
+        new AccountChanges(session.files(), selected, user, since, includeUnselectedNames);
     long from = since.minus(CLOCK_MARGIN).toEpochMilli();
     var request =
         Optional.of(new ReadAudit(Optional.empty(), Optional.of(from), Optional.empty(), 0));
@@ -138,12 +147,12 @@ final class AccountChanges {
       case "put" -> addWrite(entry.subject(), entry);
       case "copy", "restore" -> {
         entry.target().ifPresent(it -> addWrite(it, entry));
-        entry.sources().forEach(source -> version(source).ifPresent(it -> copied.add(it.id)));
+        entry.sources().forEach(source -> version(source).ifPresent(it -> copySources.add(it.id)));
       }
       case "delete" -> {
         id(entry.subject()).ifPresent(id -> deleters.put(id, entry.user()));
         if (isOwn(entry)) {
-          version(entry.subject()).ifPresent(it -> touched.add(it.key));
+          version(entry.subject()).ifPresent(it -> unvisitedChangedKeys.add(it.key));
         }
       }
       case "run" -> entry.job().ifPresent(job -> jobOwners.put(job, entry.user()));
@@ -177,14 +186,14 @@ final class AccountChanges {
           written.computeIfAbsent(it.key, _ -> new ArrayList<>()).add(it.id);
           if (isOwn(entry)) {
             ownWrites.add(it.id);
-            touched.add(it.key);
+            unvisitedChangedKeys.add(it.key);
           }
         });
   }
 
   private Optional<VersionId> id(String text) {
     Matcher name = VERSION.matcher(text);
-    return everywhere && name.matches()
+    return includeUnselectedNames && name.matches()
         ? Optional.of(VersionId.parse(name.group(3)))
         : version(text).map(Version::id);
   }
@@ -199,7 +208,7 @@ final class AccountChanges {
 
   /// Records that a key's version history still exists, under this name or another.
   void visit(ObjectKey key) {
-    touched.remove(key);
+    unvisitedChangedKeys.remove(key);
   }
 
   /// Whether the account has moved a version history to or from this key.
@@ -211,7 +220,7 @@ final class AccountChanges {
 
   /// Whether this key was the source of one of the account's moves.
   boolean movedFrom(ObjectKey key) {
-    return ownMoves.stream().anyMatch(it -> it.takes(selected.bucket() + "/" + key));
+    return ownMoves.stream().anyMatch(it -> it.appliesTo(selected.bucket() + "/" + key));
   }
 
   /// Whether a sequence of the account's own moves leads from one name to the other.
@@ -220,7 +229,7 @@ final class AccountChanges {
     for (Move move : ownMoves.reversed()) {
       reached.addAll(
           reached.stream()
-              .filter(move::takes)
+              .filter(move::appliesTo)
               .map(name -> move.to + name.substring(move.from.length()))
               .toList());
     }
@@ -247,7 +256,8 @@ final class AccountChanges {
 
   /// Whether the account has changed a file that has moved out of the selection.
   boolean changedOutside(Departure departure) {
-    return !reaches(departure.to()) && departure.later().stream().limit(1).anyMatch(this::isByUser);
+    return !overlapsSelection(departure.to())
+        && departure.later().stream().limit(1).anyMatch(this::isByUser);
   }
 
   private boolean isByUser(VersionId id) {
@@ -255,7 +265,7 @@ final class AccountChanges {
   }
 
   /// Whether the name is a selected file, or a folder that overlaps the selection.
-  private boolean reaches(String name) {
+  private boolean overlapsSelection(String name) {
     String bucket = selected.bucket() + "/";
     if (!name.startsWith(bucket)) {
       return false;
@@ -294,9 +304,9 @@ final class AccountChanges {
     Optional<Listed> before = history.stream().skip(end).findFirst();
     int newest = first == 0 ? end : 0;
     Optional<Listed> result = history.stream().skip(newest).findFirst();
-    List<VersionId> gone = destroyed.remove(history.getFirst().key());
-    if (gone != null && destroyedOthers(gone, result.map(Listed::version))) {
-      return Undo.refused(destruction());
+    List<VersionId> missingVersions = destroyed.remove(history.getFirst().key());
+    if (missingVersions != null && destroyedOthers(missingVersions, result.map(Listed::version))) {
+      return Undo.refused(destroyedMessage());
     }
     Optional<HistoryGap> gap =
         history.stream()
@@ -307,7 +317,7 @@ final class AccountChanges {
                     || (it.fromMillis() > sinceMillis && !lacksOnlyOwnWrites(history)))
             .findFirst();
     if (gap.isPresent()) {
-      return Undo.refused(RestorePlanner.gone(gap.get()));
+      return Undo.refused(RestorePlanner.gapMessage(gap.get()));
     }
     Listed current = history.getFirst();
     if (first > 0) {
@@ -335,9 +345,10 @@ final class AccountChanges {
   /// Whether the log explains a gap in the history after the requested time: some versions are
   /// missing, and the account wrote all of them.
   private boolean lacksOnlyOwnWrites(List<Listed> history) {
-    Set<VersionId> gone = new HashSet<>(written.getOrDefault(history.getFirst().key(), List.of()));
-    history.forEach(it -> gone.remove(it.version()));
-    return !gone.isEmpty() && ownWrites.containsAll(gone);
+    Set<VersionId> missingVersions =
+        new HashSet<>(written.getOrDefault(history.getFirst().key(), List.of()));
+    history.forEach(it -> missingVersions.remove(it.version()));
+    return !missingVersions.isEmpty() && ownWrites.containsAll(missingVersions);
   }
 
   /// Returns a message, with the reason and the remedy, for each changed file that has no versions
@@ -345,21 +356,21 @@ final class AccountChanges {
   ///
   /// @param withMoves whether to report the account's moves too, because the node couldn't follow
   ///   them
-  List<String> unlisted(boolean withMoves) {
+  List<String> problemsOfVanishedFiles(boolean withMoves) {
     List<String> problems = new ArrayList<>();
-    destroyed.forEach((key, gone) -> {
-      if (destroyedOthers(gone, Optional.empty())) {
-        problems.add(selected.bucket() + "/" + key + ": " + destruction());
+    destroyed.forEach((key, missingVersions) -> {
+      if (destroyedOthers(missingVersions, Optional.empty())) {
+        problems.add(selected.bucket() + "/" + key + ": " + destroyedMessage());
       }
     });
-    touched.stream()
+    unvisitedChangedKeys.stream()
         .filter(key -> !destroyed.containsKey(key))
         .forEach(key ->
             problems.add(
                 "%s/%s: %s changed or deleted it, and none of its versions is left: %s"
                     .formatted(selected.bucket(), key, user, RestorePlanner.FROM_BACKUP)));
     ownMoves.stream()
-        .filter(it -> withMoves && (reaches(it.from) || reaches(it.to)))
+        .filter(it -> withMoves && (overlapsSelection(it.from) || overlapsSelection(it.to)))
         .forEach(it ->
             problems.add(
                 "%s: %s moved it to %s: upgrade the node, and restore again"
@@ -369,14 +380,14 @@ final class AccountChanges {
 
   /// Whether any destroyed version was newer than the surviving version `left` and wasn't the
   /// account's own work.
-  private boolean destroyedOthers(List<VersionId> gone, Optional<VersionId> left) {
-    return gone.stream()
+  private boolean destroyedOthers(List<VersionId> missingVersions, Optional<VersionId> left) {
+    return missingVersions.stream()
         .filter(id -> !ownWrites.contains(id))
-        .filter(id -> !user.equals(deleters.get(id)) || copied.contains(id))
+        .filter(id -> !user.equals(deleters.get(id)) || copySources.contains(id))
         .anyMatch(id -> left.map(it -> id.compareTo(it) > 0).orElse(true));
   }
 
-  private String destruction() {
+  private String destroyedMessage() {
     return user + " destroyed its earlier version: " + RestorePlanner.FROM_BACKUP;
   }
 

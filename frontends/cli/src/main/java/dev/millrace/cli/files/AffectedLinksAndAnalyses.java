@@ -58,7 +58,7 @@ final class AffectedLinksAndAnalyses {
   }
 
   /// Warns about the share links whose files are now gone.
-  void nameLinks() {
+  void warnAboutLinks() {
     before.forEach((scope, earlier) -> {
       Uses after = session.call(UseOperations.USES, scope);
       Set<String> working = after.links().stream().map(Link::id).collect(Collectors.toSet());
@@ -77,7 +77,7 @@ final class AffectedLinksAndAnalyses {
 
   /// Warns if a move has left version histories under the old name. A single version that the move
   /// itself deleted isn't worth a warning. Only the first page of each scope is checked.
-  private void noteWhatStays() {
+  private void warnAboutVersionsLeft() {
     for (KeyScope scope : scopes) {
       var request =
           new ListRequest(
@@ -112,8 +112,8 @@ final class AffectedLinksAndAnalyses {
 
   /// Reports what a move has left behind, and records the rename so that analyses follow the files.
   void movedTo(KeySelection selection, ObjectName target) {
-    nameLinks();
-    noteWhatStays();
+    warnAboutLinks();
+    warnAboutVersionsLeft();
     for (KeyScope from : before.keySet()) {
       if (selection.selects(from.path() + (from.folder() ? "x" : ""))) {
         // A caller may have permissions on the files but not on their folder.
@@ -127,7 +127,7 @@ final class AffectedLinksAndAnalyses {
   }
 
   /// Resumes the links that a deletion in the console has suspended.
-  void restored() {
+  void resumeLinks() {
     for (KeyScope scope : before.keySet()) {
       long resumed =
           session

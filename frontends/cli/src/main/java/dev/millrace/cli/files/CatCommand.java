@@ -38,10 +38,11 @@ public final class CatCommand implements Command {
       throw new UsageException(
           "cat prints file contents and doesn't support --json: use get -o, or stat");
     }
-    session.each(ObjectName.parseAll(arguments.words()), name -> all(name, arguments, session));
+    session.each(
+        ObjectName.parseAll(arguments.words()), name -> printMatches(name, arguments, session));
   }
 
-  private static void all(ObjectName name, Arguments arguments, Session session) {
+  private static void printMatches(ObjectName name, Arguments arguments, Session session) {
     if (name.folder()) {
       throw MillraceException.invalid(
           name + ": it is a folder: specify files, or use '" + name + "*'");

@@ -61,8 +61,8 @@ public final class CopyCommand implements Command {
         ObjectName.parseAll(arguments.words().subList(0, arguments.words().size() - 1));
     ObjectName target = ObjectName.parse(arguments.words().getLast());
     SelectionOptions options = SelectionOptions.of(arguments);
-    boolean ofVersion = arguments.version().isPresent();
-    check(sources, target, options.recursive(), ofVersion);
+    boolean hasVersionOption = arguments.version().isPresent();
+    check(sources, target, options.recursive(), hasVersionOption);
     if (move && arguments.flag(WholeMove.OPTION)) {
       new WholeMove(arguments, session).run(sources, target, options);
       return;
@@ -74,12 +74,12 @@ public final class CopyCommand implements Command {
     Files files = session.files();
     if (sources.size() == 1) {
       SelectedObjects selected =
-          ofVersion
+          hasVersionOption
               ? SelectedObjects.literal(first, options)
               : SelectedObjects.of(files, first, options, false);
       if (selected.selection().single()) {
         options.refuseFilter();
-        single(first, selected, target, arguments.version(), session);
+        copySingle(first, selected, target, arguments.version(), session);
         return;
       }
     }
@@ -87,18 +87,18 @@ public final class CopyCommand implements Command {
     // source.
     var _ = files.list(new ListRequest(target.bucket(), "", "", false, Optional.empty(), 1));
     try (ReferenceCopier copier = new ReferenceCopier(session, move)) {
-      session.each(sources, source -> copier.all(source, options, target, sources.size() > 1));
+      session.each(sources, source -> copier.copyAll(source, options, target, sources.size() > 1));
       copier.summarise();
     }
   }
 
   private static void check(
-      List<ObjectName> sources, ObjectName target, boolean recursive, boolean ofVersion) {
+      List<ObjectName> sources, ObjectName target, boolean recursive, boolean hasVersionOption) {
     if (sources.size() > 1 && !target.folder()) {
       throw new UsageException(
           "several sources need a target that ends with a slash: use " + target + "/");
     }
-    if (ofVersion && (recursive || sources.size() > 1)) {
+    if (hasVersionOption && (recursive || sources.size() > 1)) {
       throw new UsageException("--version needs a single object: specify one, without --recursive");
     }
     Set<String> names = new HashSet<>();
@@ -117,31 +117,33 @@ public final class CopyCommand implements Command {
     }
   }
 
-  private void single(
+  private void copySingle(
       ObjectName source,
       SelectedObjects selected,
       ObjectName target,
       Optional<VersionId> version,
       Session session) {
-    ObjectName place =
+    ObjectName destination =
         new ObjectName(target.bucket(), selected.selection().at(target.path(), source.path()));
-    if (move && place.equals(source)) {
+    if (move && destination.equals(source)) {
       throw new UsageException("'" + source + "' and the target are the same object");
     }
     Files files = session.files();
     ObjectRef ref = source.ref(version);
-    ObjectInfo made;
+    ObjectInfo created;
     if (move) {
       // Pin the current version, so that the move never removes a newer one.
       ObjectRef seen = GetCommand.find(files, selected, () -> files.stat(ref)).ref();
       var affected = new AffectedLinksAndAnalyses(session, source, false);
-      made = ReferenceCopier.move(files, seen, place.ref(Optional.empty()));
+      created = ReferenceCopier.move(files, seen, destination.ref(Optional.empty()));
       affected.movedTo(selected.selection(), target);
     } else {
-      made = GetCommand.find(files, selected, () -> files.copy(ref, place.bucket(), place.key()));
+      created =
+          GetCommand.find(
+              files, selected, () -> files.copy(ref, destination.bucket(), destination.key()));
     }
-    session.warnIfUnderReplicated(made);
+    session.warnIfUnderReplicated(created);
     session.printResult(
-        JsonViews.version(made), (move ? "moved " : "copied ") + source + " to " + place);
+        JsonViews.version(created), (move ? "moved " : "copied ") + source + " to " + destination);
   }
 }

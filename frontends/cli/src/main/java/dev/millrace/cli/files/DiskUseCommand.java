@@ -34,7 +34,7 @@ public final class DiskUseCommand implements Command {
 
   /// Limits how many files are listed for the total of a whole bucket. Beyond this, the catalog's
   /// total is used.
-  private static final int LISTED_FILES = 1000;
+  private static final int MAX_LISTED_FILES = 1000;
 
   @Override
   public void define(Syntax syntax) {
@@ -79,7 +79,7 @@ public final class DiskUseCommand implements Command {
     }
     if (!session.json()) {
       remarkOnUploads(session, names);
-      PolicyArguments.striped(session).stream()
+      PolicyArguments.erasureCodedBuckets(session).stream()
           .filter(bucket -> names.stream().anyMatch(name -> name.bucket().equals(bucket.name())))
           .forEach(bucket ->
               session.printNotice(
@@ -145,14 +145,14 @@ public final class DiskUseCommand implements Command {
 
   private static final class Sums implements AutoCloseable {
     private final Session session;
-    private final boolean only;
-    private final boolean exact;
+    private final boolean totalOnly;
+    private final boolean inBytes;
     private final @Nullable JsonOut json;
 
-    Sums(Session session, boolean only, boolean exact) {
+    Sums(Session session, boolean totalOnly, boolean inBytes) {
       this.session = session;
-      this.only = only;
-      this.exact = exact;
+      this.totalOnly = totalOnly;
+      this.inBytes = inBytes;
       this.json = session.json() ? JsonOut.array(session.out()) : null;
     }
 
@@ -163,7 +163,7 @@ public final class DiskUseCommand implements Command {
       KeySelection selection = selected.selection();
       Iterator<Listed> listing = selected.list(files);
       if (!listing.hasNext() && !name.path().isEmpty()) {
-        throw selected.nothing(files);
+        throw selected.emptySelectionError(files);
       }
       Open root = new Open(name.path());
       Deque<Open> open = new ArrayDeque<>();
@@ -171,9 +171,10 @@ public final class DiskUseCommand implements Command {
         session.stop().check();
         Listed listed = listing.next();
         String key = listed.key().value();
-        if (!only) {
+        if (!totalOnly) {
           close(name, open, key);
-          int depth = open.isEmpty() ? begin(selection, key) : open.getLast().prefix.length();
+          int depth =
+              open.isEmpty() ? subfolderStart(selection, key) : open.getLast().prefix.length();
           for (int slash = key.indexOf('/', depth);
               slash >= 0;
               slash = key.indexOf('/', slash + 1)) {
@@ -182,7 +183,7 @@ public final class DiskUseCommand implements Command {
           open.forEach(folder -> count(folder, listed));
         }
         count(root, listed);
-        if (whole && only && root.count == LISTED_FILES && takeTotal(name, root)) {
+        if (whole && totalOnly && root.count == MAX_LISTED_FILES && useCatalogTotal(name, root)) {
           break;
         }
       }
@@ -192,7 +193,7 @@ public final class DiskUseCommand implements Command {
 
     /// Takes the total of a bucket from the catalog. Returns false for a user who may read only
     /// some folders, and for a server without these totals.
-    private boolean takeTotal(ObjectName name, Open root) {
+    private boolean useCatalogTotal(ObjectName name, Open root) {
       try {
         BucketUsage usage =
             session.call(
@@ -206,7 +207,7 @@ public final class DiskUseCommand implements Command {
     }
 
     // Returns the index in `key` at which the subfolders of the requested folder begin.
-    private static int begin(KeySelection selection, String key) {
+    private static int subfolderStart(KeySelection selection, String key) {
       return selection.wildcards() || selection.under()
           ? key.length() - selection.path(key).length()
           : Math.min(key.length(), selection.name().length() + 1);
@@ -237,7 +238,7 @@ public final class DiskUseCommand implements Command {
                 folder.count));
         return;
       }
-      String size = exact ? Long.toString(folder.bytes) : ByteUnits.format(folder.bytes);
+      String size = inBytes ? Long.toString(folder.bytes) : ByteUnits.format(folder.bytes);
       session.line(
           "%9s  %9d  ".formatted(size, folder.count)
               + Printable.of(name.bucket() + "/" + folder.prefix));

@@ -56,16 +56,22 @@ public final class EraseCommand implements Command {
             ? Group.POSSIBLE
             : arguments.flag("--mixed") ? Group.MIXED : Group.OWN;
     boolean dryRun = arguments.flag("--dry-run");
-    boolean asks = !dryRun && !arguments.flag("--yes");
-    if (asks && (session.json() || !session.interactive())) {
+    boolean needsConfirmation = !dryRun && !arguments.flag("--yes");
+    if (needsConfirmation && (session.json() || !session.interactive())) {
       throw new UsageException(
           "erasing can't be undone, and there is no terminal to confirm it: preview it with --dry-run, then add --yes");
     }
     Erasure erasure =
         call(
             session,
-            new Erase(target, upTo, except, dryRun || asks, Optional.empty(), Optional.empty()));
-    if (asks) {
+            new Erase(
+                target,
+                upTo,
+                except,
+                dryRun || needsConfirmation,
+                Optional.empty(),
+                Optional.empty()));
+    if (needsConfirmation) {
       confirm(session);
       erasure =
           call(
@@ -78,7 +84,7 @@ public final class EraseCommand implements Command {
                   Optional.of(erasure.storedUntilMillis()),
                   Optional.empty()));
     }
-    if (!dryRun && remains(erasure, "locked")) {
+    if (!dryRun && hasRemains(erasure, "locked")) {
       session.report(
           ErrorCode.OBJECT_LOCKED,
           target
@@ -140,11 +146,11 @@ public final class EraseCommand implements Command {
     section(
         session,
         "kept, because they also come from other files (use --mixed to destroy them):",
-        apart(erasure, Group.MIXED));
+        keptItems(erasure, Group.MIXED));
     section(
         session,
         "kept, because they may be unrelated (use --all to destroy them):",
-        apart(erasure, Group.POSSIBLE));
+        keptItems(erasure, Group.POSSIBLE));
     section(
         session,
         "kept, because they are inputs (erase each by its own name):",
@@ -164,17 +170,17 @@ public final class EraseCommand implements Command {
                 : erasure.complete()
                     ? "erased " + erasure.target() + " from the store: " + versions
                     : "destroyed " + versions + "; the files that are kept can still be read"));
-    if (!erasure.dryRun() && remains(erasure, "backup")) {
+    if (!erasure.dryRun() && hasRemains(erasure, "backup")) {
       session.line(
           "it can still be restored from the backups: run 'millrace backup run' with each disk, and check 'millrace backup status'");
     }
   }
 
-  private static boolean remains(Erasure erasure, String kind) {
+  private static boolean hasRemains(Erasure erasure, String kind) {
     return erasure.remains().stream().anyMatch(remain -> remain.kind().equals(kind));
   }
 
-  private static Stream<String> apart(Erasure erasure, Group group) {
+  private static Stream<String> keptItems(Erasure erasure, Group group) {
     return erasure.apart(group).stream().map(EraseCommand::line);
   }
 

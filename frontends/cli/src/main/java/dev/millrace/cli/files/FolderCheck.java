@@ -61,10 +61,10 @@ final class FolderCheck {
 
   void run(LocalTree tree, KeyFilter filter) {
     StoredListing listing = StoredListing.readable(session.files(), target.bucket(), target.path());
-    FolderDiff sides = new FolderDiff(tree, listing, target.path(), filter);
-    while (sides.hasNext()) {
+    FolderDiff diff = new FolderDiff(tree, listing, target.path(), filter);
+    while (diff.hasNext()) {
       session.stop().check();
-      switch (sides.next()) {
+      switch (diff.next()) {
         case FolderDiff.Step.Skipped(Path path, String why) -> skipped(path, why);
         case FolderDiff.Step.Reserved(Path path, String why) -> skipped(path, why);
         case FolderDiff.Step.Failed failed -> unreadable(failed.error());
@@ -136,7 +136,7 @@ final class FolderCheck {
       unreadable(e);
       return;
     }
-    if (md5.equals(stored.etag()) || md5.equals(download(stored))) {
+    if (md5.equals(stored.etag()) || md5.equals(downloadedMd5(stored))) {
       matching++;
     } else {
       note(different, "different  ", pair.path());
@@ -145,7 +145,7 @@ final class FolderCheck {
 
   /// The MD5 of a stored file's content. The ETag of a job output or multipart upload isn't its
   /// MD5.
-  private String download(Listed stored) {
+  private String downloadedMd5(Listed stored) {
     MessageDigest digest = Digests.named("MD5");
     var sink = new DigestOutputStream(OutputStream.nullOutputStream(), digest);
     var _ = session.files().get(stored.in(target.bucket()), ByteRange.whole(), sink);

@@ -41,7 +41,7 @@ final class FolderDiff extends LookaheadIterator<FolderDiff.Step> {
   private final StoredListing listing;
   private final int prefixLength;
   private final KeyFilter filter;
-  private BiConsumer<String, Listed> folders = (_, _) -> {};
+  private BiConsumer<String, Listed> folderCallback = (_, _) -> {};
   private LocalTree.@Nullable Found local;
   private @Nullable Listed stored;
 
@@ -63,8 +63,8 @@ final class FolderDiff extends LookaheadIterator<FolderDiff.Step> {
 
   /// Sets a callback that receives the path and marker of each stored folder that the comparison
   /// passes.
-  FolderDiff onFolder(BiConsumer<String, Listed> each) {
-    folders = each;
+  FolderDiff onFolder(BiConsumer<String, Listed> callback) {
+    folderCallback = callback;
     return this;
   }
 
@@ -85,7 +85,7 @@ final class FolderDiff extends LookaheadIterator<FolderDiff.Step> {
       if (local == null && stored == null) {
         return null;
       }
-      Step step = take();
+      Step step = nextStep();
       if (!(step instanceof Step.Pair pair) || filter.accepts(pair.path())) {
         return step;
       }
@@ -102,7 +102,7 @@ final class FolderDiff extends LookaheadIterator<FolderDiff.Step> {
         && !isReserved(marker)
         && filter.accepts(path)
         && KeyFolder.isPath(path.substring(0, path.length() - 1))) {
-      folders.accept(path, marker);
+      folderCallback.accept(path, marker);
     }
   }
 
@@ -117,7 +117,7 @@ final class FolderDiff extends LookaheadIterator<FolderDiff.Step> {
     return listed.key().value().substring(prefixLength);
   }
 
-  private Step take() {
+  private Step nextStep() {
     LocalTree.Found found = local;
     Listed listed = stored;
     switch (found) {

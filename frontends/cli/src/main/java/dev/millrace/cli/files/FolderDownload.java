@@ -45,13 +45,13 @@ public final class FolderDownload {
   /// Downloads all objects of a listing. Keys that can't be file names are reported. A failure of
   /// the store or a full disk is thrown.
   ///
-  /// @param place returns the path in the folder for a key
-  void run(BucketName bucket, Iterator<Listed> listing, UnaryOperator<String> place) {
+  /// @param pathForKey returns the path in the folder for a key
+  void run(BucketName bucket, Iterator<Listed> listing, UnaryOperator<String> pathForKey) {
     try (TransferReport report = TransferReport.ofGet(session);
         Parallel parallel = new Parallel(session.stop())) {
       while (listing.hasNext()) {
         Listed listed = listing.next();
-        start(bucket, listed, place.apply(listed.key().value()), parallel, report);
+        start(bucket, listed, pathForKey.apply(listed.key().value()), parallel, report);
       }
       parallel.finish();
       makeLinks(report);
@@ -61,21 +61,25 @@ public final class FolderDownload {
 
   /// Starts the download of one object.
   ///
-  /// @param below its path in the folder
+  /// @param relativePath its path in the folder
   public void start(
-      BucketName bucket, Listed listed, String below, Parallel parallel, TransferReport report) {
+      BucketName bucket,
+      Listed listed,
+      String relativePath,
+      Parallel parallel,
+      TransferReport report) {
     try {
       if (listed.folderMarker()) {
-        folder.make(below);
+        folder.createFolders(relativePath);
         return;
       }
-      if (below.isEmpty()) {
+      if (relativePath.isEmpty()) {
         throw new MillraceException(
             ErrorCode.INVALID_KEY,
             new ObjectName(bucket, listed.key().value())
                 + ": a file and a folder share this name, which isn't possible on a local disk: download the file separately");
       }
-      Path target = folder.place(below);
+      Path target = folder.prepareFilePath(relativePath);
       ObjectRef ref = listed.in(bucket);
       if (!listed.file().link()) {
         parallel.start(listed.sizeBytes(), () -> transfer(ref, listed.file(), target, report));
@@ -84,7 +88,7 @@ public final class FolderDownload {
       links.put(target, ref);
       if (links.size() == MAX_LINKS) {
         makeLinks(report);
-        folder.lookAgain();
+        folder.forgetCheckedFolders();
       }
     } catch (MillraceException e) {
       reportOrThrow(e, report);
@@ -107,13 +111,13 @@ public final class FolderDownload {
 
   /// Creates a link from an object that was stored as one.
   static void link(OpenObject object, Path target) {
-    byte[] leadsTo = new byte[0];
+    byte[] linkTarget = new byte[0];
     if (object.part().length() <= SymbolicLink.MAX_BYTES) {
       ByteArrayOutputStream bytes = new ByteArrayOutputStream();
       object.writeTo(bytes);
-      leadsTo = bytes.toByteArray();
+      linkTarget = bytes.toByteArray();
     }
-    SymbolicLink.make(target, leadsTo, object.info().file());
+    SymbolicLink.make(target, linkTarget, object.info().file());
   }
 
   private void transfer(

@@ -54,7 +54,7 @@ import org.jspecify.annotations.Nullable;
 /// steps. It then executes the steps, or only prints them in a dry run.
 final class FolderRestore {
   /// The failures that concern one key, after which the others are still restored.
-  private static final Set<ErrorCode> OF_ONE_KEY =
+  private static final Set<ErrorCode> PER_KEY_ERRORS =
       Set.of(ErrorCode.INPUT_CHANGED, ErrorCode.QUOTA_EXCEEDED);
 
   private interface Decision {
@@ -71,10 +71,10 @@ final class FolderRestore {
   private final ChangePlan.Builder plan = new ChangePlan.Builder();
 
   /// The former names of moved files under which the content has already been restored.
-  private final Set<String> back = ConcurrentHashMap.newKeySet();
+  private final Set<String> restoredFormerNames = ConcurrentHashMap.newKeySet();
 
-  private boolean oldNode;
-  private long newer;
+  private boolean nodeLacksHistory;
+  private long keptNewerCount;
   private @Nullable JsonOut json;
 
   /// @param delete whether objects that did not exist at that time are removed
@@ -98,7 +98,11 @@ final class FolderRestore {
     }
     this.planner =
         new RestorePlanner(
-            files, selected, versioning == Versioning.SUSPENDED, delete, back::contains);
+            files,
+            selected,
+            versioning == Versioning.SUSPENDED,
+            delete,
+            restoredFormerNames::contains);
   }
 
   /// @param at the time to restore, or empty to restore the last version of each deleted object
@@ -106,13 +110,13 @@ final class FolderRestore {
     long millis = at.map(Instant::toEpochMilli).orElse(Long.MAX_VALUE);
     Set<ObjectKey> moved = at.isPresent() ? movedKeys(millis) : Set.of();
     if (!selected.list(files).hasNext() && moved.isEmpty()) {
-      MillraceException missing = selected.nothing(files);
+      MillraceException missing = selected.emptySelectionError(files);
       throw new MillraceException(
           missing.code(),
           missing.getMessage() + "; if its versions were destroyed, " + FROM_BACKUP,
           missing);
     }
-    each(
+    restoreAll(
         millis,
         moved,
         (key, history, past) ->
@@ -125,11 +129,13 @@ final class FolderRestore {
   void undo(String user, Instant at) {
     Set<ObjectKey> moved = movedKeys(at.toEpochMilli());
     var changes = AccountChanges.read(session, selected, user, at, !moved.isEmpty());
-    each(
+    restoreAll(
         at.toEpochMilli(),
         moved,
         (key, history, past) -> planner.undo(key, history, past, changes));
-    changes.unlisted(oldNode).forEach(problem -> fail(Printable.of(problem)));
+    changes
+        .problemsOfVanishedFiles(nodeLacksHistory)
+        .forEach(problem -> fail(Printable.of(problem)));
     summarise();
   }
 
@@ -159,13 +165,13 @@ final class FolderRestore {
   private <Q extends Record, A extends Record> Optional<A> callIfSupported(
       Operation<Q, A> operation, Q request) {
     try {
-      return oldNode ? Optional.empty() : Optional.of(session.call(operation, request));
+      return nodeLacksHistory ? Optional.empty() : Optional.of(session.call(operation, request));
     } catch (MillraceException e) {
       // A node responds to an unknown route with INVALID_ARGUMENT.
       if (e.code() != ErrorCode.UNSUPPORTED && e.code() != ErrorCode.INVALID_ARGUMENT) {
         throw e;
       }
-      oldNode = true;
+      nodeLacksHistory = true;
       session.printNotice(
           "this node can't tell which versions have moved or expired: check the result, or upgrade the node");
       return Optional.empty();
@@ -174,7 +180,7 @@ final class FolderRestore {
 
   /// Plans and restores every selected key. The former names of moved files come first, because a
   /// file is removed from its new name only after it has been restored under the old one.
-  private void each(long millis, Set<ObjectKey> moved, Decision decision) {
+  private void restoreAll(long millis, Set<ObjectKey> moved, Decision decision) {
     try (JsonOut out = session.json() ? JsonOut.array(session.out()) : null) {
       json = out;
       Set<ObjectKey> done = new HashSet<>();
@@ -188,7 +194,7 @@ final class FolderRestore {
                         .ifPresent(departure -> {
                           List<Listed> history = history(key);
                           if (departure.restored()) {
-                            back.add(name(key));
+                            restoredFormerNames.add(name(key));
                           }
                           if (departure.existed() || history.isEmpty()) {
                             done.add(key);
@@ -242,14 +248,14 @@ final class FolderRestore {
           .map(decide)
           .forEach(steps -> {
             session.stop().check();
-            foresee(steps);
-            steps.forEach(step -> take(step, parallel));
+            collectWarnings(steps);
+            steps.forEach(step -> execute(step, parallel));
           });
       parallel.finish();
     }
   }
 
-  private void foresee(List<RestoreStep> steps) {
+  private void collectWarnings(List<RestoreStep> steps) {
     List<Write> writes =
         steps.stream()
             .<Write>flatMap(step ->
@@ -270,12 +276,12 @@ final class FolderRestore {
     }
   }
 
-  private void take(RestoreStep step, Parallel parallel) {
+  private void execute(RestoreStep step, Parallel parallel) {
     switch (step) {
       case Restore it -> start(parallel, it.current().key(), () -> restore(it));
       case CopyBack it -> start(parallel, it.key(), () -> copyBack(it));
       case Remove it -> start(parallel, it.current().key(), () -> remove(it.current()));
-      case Leave _ -> newer++;
+      case Leave _ -> keptNewerCount++;
       case Message it when it.fails() -> fail(Printable.of(name(it.key()) + ": " + it.text()));
       case Message it -> session.printNotice(Printable.of(name(it.key()) + ": " + it.text()));
     }
@@ -301,7 +307,7 @@ final class FolderRestore {
     try {
       session.each(List.of(change), Runnable::run);
     } catch (MillraceException e) {
-      if (!OF_ONE_KEY.contains(e.code())) {
+      if (!PER_KEY_ERRORS.contains(e.code())) {
         throw e;
       }
       session.report(
@@ -325,7 +331,7 @@ final class FolderRestore {
         new ObjectRef(selected.bucket(), step.key(), source.version()),
         step.replaces(),
         () -> files.copy(source, selected.bucket(), step.key()));
-    back.add(name(step.key()));
+    restoredFormerNames.add(name(step.key()));
     plan.add(
         Consequence.MOVED_COPIED,
         "%s (moved to %s/%s)".formatted(name(step.key()), source.bucket(), source.key()));
@@ -383,10 +389,10 @@ final class FolderRestore {
       String removals = (dryRun ? ", remove " : ", removed ") + done.count(Consequence.REMOVED);
       session.line(restores + (delete ? removals : ""));
     }
-    if (newer > 0) {
+    if (keptNewerCount > 0) {
       session.printNotice(
           "kept %s with no version from that time: if any of them did exist then, %s; add --delete to remove them while keeping their version history"
-              .formatted(Printable.count(newer, "object"), FROM_BACKUP));
+              .formatted(Printable.count(keptNewerCount, "object"), FROM_BACKUP));
     }
   }
 }

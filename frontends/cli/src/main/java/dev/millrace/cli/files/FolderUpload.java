@@ -52,32 +52,32 @@ final class FolderUpload {
     return run(tree, bucket, prefix, _ -> {});
   }
 
-  /// Like [#run(LocalTree, BucketName, String)], and passes each local file to `found`.
-  boolean run(LocalTree tree, BucketName bucket, String prefix, Consumer<LocalFile> found) {
-    boolean any = false;
-    FolderDiff sides =
+  /// Like [#run(LocalTree, BucketName, String)], and passes each local file to `onLocalFile`.
+  boolean run(LocalTree tree, BucketName bucket, String prefix, Consumer<LocalFile> onLocalFile) {
+    boolean foundAny = false;
+    FolderDiff diff =
         new FolderDiff(
             tree,
             StoredListing.readable(session.files(), bucket, prefix),
             prefix,
             settings.filter());
     try (Parallel parallel = new Parallel(session.stop())) {
-      while (sides.hasNext()) {
-        switch (sides.next()) {
+      while (diff.hasNext()) {
+        switch (diff.next()) {
           case FolderDiff.Step.Skipped skipped ->
               session.printNotice(
                   PathNames.shown(skipped.path()) + ": " + skipped.why() + ": skipped");
           case FolderDiff.Step.Reserved(Path path, String why) ->
               session.printNotice(PathNames.shown(path) + ": " + why + ": skipped");
           case FolderDiff.Step.Failed failed -> {
-            any = true;
+            foundAny = true;
             report.failed(failed.error());
           }
           case FolderDiff.Step.Pair pair -> {
             if (pair.local().isPresent()) {
-              any = true;
+              foundAny = true;
               LocalFile file = pair.local().get();
-              found.accept(file);
+              onLocalFile.accept(file);
               key(file, prefix + pair.path())
                   .ifPresent(key ->
                       parallel.start(
@@ -88,7 +88,7 @@ final class FolderUpload {
       }
       parallel.finish();
     }
-    return any;
+    return foundAny;
   }
 
   private void reportFailure(LocalFile file, MillraceException cause) {
@@ -107,14 +107,15 @@ final class FolderUpload {
   }
 
   private void transfer(LocalFile file, BucketName bucket, ObjectKey key, Optional<Listed> stored) {
-    Optional<Listed> same =
+    Optional<Listed> storedWithSameBytes =
         stored.filter(listed ->
             LocalFileComparison.sameBytes(file, listed, settings.byTime(), session.stop()));
-    if (same.isPresent() && hasAttributes(same.get(), file)) {
+    if (storedWithSameBytes.isPresent() && hasAttributes(storedWithSameBytes.get(), file)) {
       report.unchanged(file, bucket, key);
     } else if (settings.dryRun()) {
       report.wouldStore(file, bucket, key);
-    } else if (store(file, bucket, key, same, _ -> {}) instanceof Uploads.Sent.Refused refused) {
+    } else if (store(file, bucket, key, storedWithSameBytes, _ -> {})
+        instanceof Uploads.Sent.Refused refused) {
       report.failed(refused.why());
     }
   }
@@ -130,18 +131,23 @@ final class FolderUpload {
 
   /// Creates a new version and reports it. If the upload is refused, the caller must report that.
   ///
-  /// @param same a stored version with the same bytes as the file, which avoids sending them again
+  /// @param storedWithSameBytes a stored version with the same bytes as the file, which avoids
+  ///   sending them again
   Uploads.Sent store(
       LocalFile file,
       BucketName bucket,
       ObjectKey key,
-      Optional<Listed> same,
+      Optional<Listed> storedWithSameBytes,
       LongConsumer progress) {
-    if (same.isPresent()) {
+    if (storedWithSameBytes.isPresent()) {
       ObjectInfo version =
           session
               .files()
-              .copy(same.get().in(bucket), bucket, key, Optional.of(attributes(file, same.get())));
+              .copy(
+                  storedWithSameBytes.get().in(bucket),
+                  bucket,
+                  key,
+                  Optional.of(attributes(file, storedWithSameBytes.get())));
       report.updated(file, version);
       return new Uploads.Sent.Stored(version);
     }

@@ -47,11 +47,12 @@ final class FolderView extends LookaheadIterator<Item> {
           selected,
           List.of(
               selection.withinFolder()
-                  ? level(files, selected, selection.prefix(), delimiter)
+                  ? listOneLevel(files, selected, selection.prefix(), delimiter)
                   : items(selected.list(files), selection::shown)));
     }
     if (selection.under()) {
-      return new FolderView(selected, List.of(level(files, selected, selection.name(), delimiter)));
+      return new FolderView(
+          selected, List.of(listOneLevel(files, selected, selection.name(), delimiter)));
     }
     SelectedObjects object =
         new SelectedObjects(
@@ -62,10 +63,10 @@ final class FolderView extends LookaheadIterator<Item> {
         selected,
         List.of(
             items(object.list(files), selection::shown),
-            level(files, selected, selection.name() + "/", delimiter)));
+            listOneLevel(files, selected, selection.name() + "/", delimiter)));
   }
 
-  private static Iterator<Item> level(
+  private static Iterator<Item> listOneLevel(
       Files files, SelectedObjects selected, String prefix, String delimiter) {
     return new StoredListing(
         files,
@@ -78,9 +79,9 @@ final class FolderView extends LookaheadIterator<Item> {
             Limits.PAGE_ENTRIES));
   }
 
-  /// Converts listed objects to items. A key that `shown` maps to a different name becomes a
+  /// Converts listed objects to items. A key that `displayName` maps to a different name becomes a
   /// folder.
-  static Iterator<Item> items(Iterator<Listed> listing, UnaryOperator<String> shown) {
+  static Iterator<Item> items(Iterator<Listed> listing, UnaryOperator<String> displayName) {
     return new Iterator<>() {
       @Override
       public boolean hasNext() {
@@ -90,7 +91,7 @@ final class FolderView extends LookaheadIterator<Item> {
       @Override
       public Item next() {
         Listed listed = listing.next();
-        String name = shown.apply(listed.key().value());
+        String name = displayName.apply(listed.key().value());
         return name.equals(listed.key().value())
             ? Item.of(listed)
             : new Item(name, Optional.empty());

@@ -51,7 +51,7 @@ import java.util.stream.Stream;
 final class FolderWatch {
   private static final Duration MAX_SCAN_PAUSE = Duration.ofSeconds(5);
   private static final Duration MAX_OUTAGE_PAUSE = Duration.ofSeconds(30);
-  private static final Duration STOP_CHECK = Duration.ofMillis(250);
+  private static final Duration STOP_CHECK_INTERVAL = Duration.ofMillis(250);
 
   /// A large folder is scanned less often, so that scans take at most a tenth of the time.
   private static final int PAUSE_PER_SCAN_TIME = 9;
@@ -99,8 +99,8 @@ final class FolderWatch {
   private final Clock clock;
   private final WatchedFiles files;
   private final UploadHistory history;
-  private final MissingFiles missing;
-  private final boolean remote;
+  private final MissingFiles missingFiles;
+  private final boolean startedWithCluster;
 
   /// The problems of the previous and the current step. One that persists is printed only once.
   private Set<String> earlierProblems = Set.of();
@@ -144,8 +144,8 @@ final class FolderWatch {
     this.files = new WatchedFiles(options.settle(), options.safeguards().markers());
     Path historyFile = UploadHistory.location(session.home(), options.source(), options.target());
     this.history = new UploadHistory(historyFile);
-    this.missing = new MissingFiles(options, files, history, historyFile);
-    this.remote = session.access().leadsToCluster(session.home());
+    this.missingFiles = new MissingFiles(options, files, history, historyFile);
+    this.startedWithCluster = session.access().leadsToCluster(session.home());
     this.started = now();
     this.lastProgress = started;
   }
@@ -177,7 +177,7 @@ final class FolderWatch {
       Duration pause = step();
       long start = clock.nanoTime();
       while (clock.nanoTime() - start < pause.toNanos()) {
-        session.stop().pause(STOP_CHECK);
+        session.stop().pause(STOP_CHECK_INTERVAL);
       }
     }
   }
@@ -203,10 +203,10 @@ final class FolderWatch {
     Duration pause = Collections.min(List.of(options.settle().dividedBy(2), MAX_SCAN_PAUSE));
     try {
       Scan scan = scan();
-      missing.update(scan.gone);
+      missingFiles.update(scan.gone);
       scan.toVerify.forEach(this::verify);
       transfer(scan);
-      if (options.delete() && warmedUp && missing.isDeletionPending()) {
+      if (options.delete() && warmedUp && missingFiles.isDeletionPending()) {
         delete(scan);
       }
       outagePause = Duration.ZERO;
@@ -219,14 +219,14 @@ final class FolderWatch {
       outagePause = Collections.min(List.of(outagePause.plus(pause), MAX_OUTAGE_PAUSE));
     } finally {
       history.save().ifPresent(this::warn);
-      missing.saveHeld().ifPresent(this::warn);
+      missingFiles.saveHeld().ifPresent(this::warn);
     }
     publishStatus();
     return Collections.max(List.of(pause, outagePause, scanTime.multipliedBy(PAUSE_PER_SCAN_TIME)));
   }
 
   private void publishStatus() {
-    missing.cleanupFailures().forEach(this::warn);
+    missingFiles.cleanupFailures().forEach(this::warn);
     for (String path : files.unsettled()) {
       warn(
           path
@@ -252,7 +252,7 @@ final class FolderWatch {
   private Scan scan() {
     long start = clock.nanoTime();
     if (options.delete() && !Files.isDirectory(options.source())) {
-      missing.holdAll();
+      missingFiles.holdAll();
     }
     LocalTree tree = tree();
     Scan scan = new Scan();
@@ -276,8 +276,8 @@ final class FolderWatch {
     if (options.delete()
         && (scan.empty
             || (firstScanNanos.isEmpty()
-                && missing.expected().stream().noneMatch(files::isPresent)))) {
-      missing.holdAll();
+                && missingFiles.expected().stream().noneMatch(files::isPresent)))) {
+      missingFiles.holdAll();
     }
     if (scan.empty) {
       checkDrive();
@@ -286,7 +286,9 @@ final class FolderWatch {
       firstScanNanos = OptionalLong.of(end);
     } else if (!warmedUp && start - firstScanNanos.getAsLong() >= options.settle().toNanos()) {
       warmedUp = true;
-      missing.expected().stream().filter(path -> !files.contains(path)).forEach(scan.gone::add);
+      missingFiles.expected().stream()
+          .filter(path -> !files.contains(path))
+          .forEach(scan.gone::add);
     }
     return scan;
   }
@@ -343,20 +345,21 @@ final class FolderWatch {
   /// a server failure, in case the file caused it.
   private void transfer(Scan scan) {
     List<Due> ordinary = new ArrayList<>();
-    List<Due> last = new ArrayList<>();
+    List<Due> uploadedLast = new ArrayList<>();
     for (LocalTree.Found.File found : scan.due) {
       Due due = files.due(found.key(), found.file());
-      (due.outages() > 0 || files.isWaitingMarker(due.path()) ? last : ordinary).add(due);
+      (due.outages() > 0 || files.isWaitingMarker(due.path()) ? uploadedLast : ordinary).add(due);
     }
     if (!ordinary.isEmpty()) {
       upload(uploads -> uploads.inParallel(ordinary));
     }
-    List<String> obsolete = missing.obsolete(scan.empty, clock.nanoTime());
+    List<String> obsolete = missingFiles.obsolete(scan.empty, clock.nanoTime());
     if (!obsolete.isEmpty()) {
-      withStore((attempt, report) -> missing.cleanUp(obsolete, attempt, report, clock.nanoTime()));
+      withStore(
+          (attempt, report) -> missingFiles.cleanUp(obsolete, attempt, report, clock.nanoTime()));
     }
-    if (last.stream().anyMatch(due -> isReady(due, scan))) {
-      upload(uploads -> uploads.inSequence(last, due -> isReady(due, scan)));
+    if (uploadedLast.stream().anyMatch(due -> isReady(due, scan))) {
+      upload(uploads -> uploads.inSequence(uploadedLast, due -> isReady(due, scan)));
     }
   }
 
@@ -369,7 +372,7 @@ final class FolderWatch {
     Optional<String> blocker =
         files
             .blocker(path)
-            .or(() -> missing.databaseWithLeftover(folder))
+            .or(() -> missingFiles.databaseWithLeftover(folder))
             .or(() ->
                 scan.foldersWithErrors.stream()
                     .filter(failed -> failed.startsWith(folder))
@@ -396,7 +399,7 @@ final class FolderWatch {
         || !files.failures().isEmpty()) {
       warn("nothing is deleted until all files have been read and uploaded");
     } else {
-      withStore((attempt, report) -> missing.delete(tree(), attempt, report));
+      withStore((attempt, report) -> missingFiles.delete(tree(), attempt, report));
     }
   }
 
@@ -408,7 +411,7 @@ final class FolderWatch {
   }
 
   private Session connect() {
-    if (remote && !session.access().leadsToCluster(session.home())) {
+    if (startedWithCluster && !session.access().leadsToCluster(session.home())) {
       throw new MillraceException(
           ErrorCode.UNAUTHENTICATED, "sync: you have logged out: run 'millrace login' again");
     }

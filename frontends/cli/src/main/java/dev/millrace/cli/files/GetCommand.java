@@ -77,7 +77,7 @@ public final class GetCommand implements Command {
     }
     if (arguments.words().size() > 1) {
       refuseStats(arguments);
-      several(arguments, session);
+      downloadSeveralSources(arguments, session);
       return;
     }
     ObjectName name = ObjectName.parse(arguments.word(0));
@@ -99,7 +99,7 @@ public final class GetCommand implements Command {
               files,
               selected,
               () -> stats ? files.openWithStats(ref, range) : files.open(ref, range))) {
-        one(selected, object, range, output, session);
+        downloadSingleObject(selected, object, range, output, session);
         if (stats) {
           showStats(object, session);
         }
@@ -111,7 +111,7 @@ public final class GetCommand implements Command {
               + "' may match several: specify one file");
     } else {
       refuseStats(arguments);
-      many(selected, output, session);
+      downloadSelection(selected, output, session);
     }
   }
 
@@ -133,20 +133,20 @@ public final class GetCommand implements Command {
     session.printNotice("hedges: " + stats.hedges() + ", copies replaced: " + stats.replaced());
   }
 
-  /// Returns the result of `look`. If the key is missing but a folder has that name, the error says
-  /// so.
-  static <T> T find(Files files, SelectedObjects selected, Supplier<T> look) {
+  /// Returns the result of `lookup`. If the key is missing but a folder has that name, the error
+  /// says so.
+  static <T> T find(Files files, SelectedObjects selected, Supplier<T> lookup) {
     try {
-      return look.get();
+      return lookup.get();
     } catch (MillraceException e) {
       // For a deleted object, the message says that it was deleted.
       throw e.code() == ErrorCode.NO_SUCH_KEY && selected.folder().list(files).hasNext()
-          ? selected.nothing(files)
+          ? selected.emptySelectionError(files)
           : e;
     }
   }
 
-  private static void one(
+  private static void downloadSingleObject(
       SelectedObjects selected,
       OpenObject object,
       ByteRange range,
@@ -165,8 +165,10 @@ public final class GetCommand implements Command {
       toStandardOutput(object, session.out(), session);
       return;
     }
-    if (into(output.get(), target)) {
-      target = new KeyFolder(target).place(selected.selection().path(object.info().key().value()));
+    if (isFolderTarget(output.get(), target)) {
+      target =
+          new KeyFolder(target)
+              .prepareFilePath(selected.selection().path(object.info().key().value()));
     }
     toFile(object, range.equals(ByteRange.whole()), target, session);
   }
@@ -226,13 +228,13 @@ public final class GetCommand implements Command {
     }
   }
 
-  private static void several(Arguments arguments, Session session) {
+  private static void downloadSeveralSources(Arguments arguments, Session session) {
     if (arguments.version().isPresent() || arguments.flag("--range")) {
       throw new UsageException("--range and --version need a single object: specify one");
     }
     String output = arguments.value("-o").orElse(STANDARD_OUTPUT);
     Path target = session.outputPath(output);
-    if (output.equals(STANDARD_OUTPUT) || !into(output, target)) {
+    if (output.equals(STANDARD_OUTPUT) || !isFolderTarget(output, target)) {
       throw new UsageException(
           output.equals(STANDARD_OUTPUT)
               ? "several sources need a folder: add -o FOLDER/, or use cat"
@@ -241,7 +243,7 @@ public final class GetCommand implements Command {
     List<ObjectName> names = ObjectName.parseAll(arguments.words());
     SelectionOptions options = SelectionOptions.of(arguments);
     Files files = session.files();
-    Map<String, String> taken = new HashMap<>();
+    Map<String, String> sourceByLocalPath = new HashMap<>();
     FolderDownload download = new FolderDownload(session, new KeyFolder(target));
     try (TransferReport report = TransferReport.ofGet(session);
         Parallel parallel = new Parallel(session.stop())) {
@@ -259,7 +261,7 @@ public final class GetCommand implements Command {
               Listed listed = listing.next();
               String below = selected.selection().path(listed.key().value());
               String source = new ObjectName(selected.bucket(), listed.key().value()).toString();
-              String other = taken.putIfAbsent(below, source);
+              String other = sourceByLocalPath.putIfAbsent(below, source);
               if (other == null || listed.folderMarker()) {
                 download.start(selected.bucket(), listed, below, parallel, report);
               } else {
@@ -278,11 +280,12 @@ public final class GetCommand implements Command {
   }
 
   // Whether a target is a folder into which objects go.
-  private static boolean into(String typed, Path target) {
+  private static boolean isFolderTarget(String typed, Path target) {
     return new PathArguments(target).namesFolder(typed) || java.nio.file.Files.isDirectory(target);
   }
 
-  private static void many(SelectedObjects selected, Optional<String> output, Session session) {
+  private static void downloadSelection(
+      SelectedObjects selected, Optional<String> output, Session session) {
     if (output.isEmpty() || output.get().equals(STANDARD_OUTPUT)) {
       throw new UsageException(
           "'"
@@ -293,7 +296,7 @@ public final class GetCommand implements Command {
     Iterator<Listed> listing = selected.listOrFail(files);
     Path target = session.outputPath(output.get());
     KeySelection selection = selected.selection();
-    if (into(output.get(), target)) {
+    if (isFolderTarget(output.get(), target)) {
       new FolderDownload(session, new KeyFolder(target))
           .run(selected.bucket(), listing, selection::path);
       return;
@@ -301,7 +304,7 @@ public final class GetCommand implements Command {
     if (!selected.folder().list(files).hasNext()) {
       ObjectRef ref = ObjectRef.current(selected.bucket(), new ObjectKey(selection.name()));
       try (OpenObject object = find(files, selected, () -> files.open(ref, ByteRange.whole()))) {
-        one(selected, object, ByteRange.whole(), output, session);
+        downloadSingleObject(selected, object, ByteRange.whole(), output, session);
       }
       return;
     }

@@ -45,8 +45,8 @@ import java.util.stream.Stream;
 /// Runs `get URL`, which downloads the file or folder behind a share link. It needs no account and
 /// no local data directory.
 final class GetLink {
-  private static final List<String> OWN = List.of("--password-stdin", "--fingerprint");
-  private static final List<String> OTHERS =
+  private static final List<String> URL_ONLY_OPTIONS = List.of("--password-stdin", "--fingerprint");
+  private static final List<String> NON_URL_OPTIONS =
       List.of("--range", "--version", SelectionOptions.INCLUDE, SelectionOptions.EXCLUDE);
   private static final Pattern LINK =
       Pattern.compile("([\\w./~-]*/s/[A-Za-z0-9_-]+)(?:\\?([^#]*))?(?:#.*)?");
@@ -75,9 +75,9 @@ final class GetLink {
         arguments.words().stream()
             .anyMatch(word -> word.startsWith("http://") || word.startsWith("https://"));
     if (link) {
-      arguments.refuse(OTHERS, "option '%s' does not work with a URL: remove the option");
+      arguments.refuse(NON_URL_OPTIONS, "option '%s' does not work with a URL: remove the option");
     } else {
-      arguments.refuse(OWN, "option '%s' works only with a URL: remove the option");
+      arguments.refuse(URL_ONLY_OPTIONS, "option '%s' works only with a URL: remove the option");
     }
     return link;
   }
@@ -169,7 +169,8 @@ final class GetLink {
       return copy(link, plan, 0, "standard output", session.out());
     }
     boolean folder = session.terminal().paths().namesFolder(typed) || Files.isDirectory(named);
-    Path target = folder ? new KeyFolder(named).place(plan.name().replace('/', '_')) : named;
+    Path target =
+        folder ? new KeyFolder(named).prepareFilePath(plan.name().replace('/', '_')) : named;
     RemoteLink.Sources sources;
     if (plan.folder()
         || SpecialFiles.isDescriptor(target)

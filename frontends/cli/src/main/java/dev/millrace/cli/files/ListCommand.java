@@ -62,9 +62,9 @@ public final class ListCommand implements Command {
             ? FolderView.items(selected.list(files), UnaryOperator.identity())
             : FolderView.of(files, selected, arguments.value("--delimiter").orElse("/"));
     // An empty bucket or folder is not a failure.
-    boolean whole = name.path().isEmpty() && !options.filtered();
-    if (!whole && !listing.hasNext() && !selected.list(files).hasNext()) {
-      session.report(selected.nothing(files));
+    boolean listsWholeBucket = name.path().isEmpty() && !options.filtered();
+    if (!listsWholeBucket && !listing.hasNext() && !selected.list(files).hasNext()) {
+      session.report(selected.emptySelectionError(files));
     }
     if (session.json()) {
       json(listing, session);

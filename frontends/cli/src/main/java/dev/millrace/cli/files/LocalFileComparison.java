@@ -27,10 +27,12 @@ public final class LocalFileComparison {
 
   /// Whether the file has the stored time and mode, if they are stored.
   static boolean sameAttributes(LocalFile file, Listed stored) {
-    FileAttributes here = file.attributesLike(stored.file());
-    FileAttributes there = stored.file();
-    return (there.modified().isEmpty() || there.modified().equals(here.modified()))
-        && (there.mode().isEmpty() || there.mode().equals(here.mode()));
+    FileAttributes localAttributes = file.attributesLike(stored.file());
+    FileAttributes storedAttributes = stored.file();
+    return (storedAttributes.modified().isEmpty()
+            || storedAttributes.modified().equals(localAttributes.modified()))
+        && (storedAttributes.mode().isEmpty()
+            || storedAttributes.mode().equals(localAttributes.mode()));
   }
 
   static boolean sameTime(LocalFile file, Listed stored) {

@@ -221,7 +221,7 @@ final class MissingFiles {
           || (cleanupFailures.containsKey(path) && nowNanos - cleanupRetryNanos < 0)) {
         continue;
       }
-      if (cleanupFailures.containsKey(path) || (!folderEmpty && hasFinished(path))) {
+      if (cleanupFailures.containsKey(path) || (!folderEmpty && wasRemovedByItsProgram(path))) {
         obsolete.add(path);
       } else if (SpecialFileNames.databaseOf(path).isEmpty()) {
         leftovers.remove(path);
@@ -234,17 +234,18 @@ final class MissingFiles {
   /// Whether a journal or temporary file was removed by the program that wrote it. If someone
   /// deletes a crashed run to free the disk, the database disappears too or is older than its
   /// journal, and the stored journal is still needed.
-  private boolean hasFinished(String path) {
+  private boolean wasRemovedByItsProgram(String path) {
     Optional<String> database = SpecialFileNames.databaseOf(path);
-    Optional<Entry> own = history.get(path);
-    if (own.isEmpty() || database.isEmpty()) {
-      return own.isPresent() && Files.isDirectory(local(SpecialFileNames.folder(path)));
+    Optional<Entry> journalEntry = history.get(path);
+    if (journalEntry.isEmpty() || database.isEmpty()) {
+      return journalEntry.isPresent() && Files.isDirectory(local(SpecialFileNames.folder(path)));
     }
-    boolean holdsNoData = own.get().sizeBytes() == 0 || path.endsWith("-shm");
+    boolean holdsNoData = journalEntry.get().sizeBytes() == 0 || path.endsWith("-shm");
     return database
             .filter(name -> files.isPresent(name) && !files.isInConflict(name))
             .flatMap(history::get)
-            .filter(entry -> holdsNoData || !entry.modified().isBefore(own.get().modified()))
+            .filter(
+                entry -> holdsNoData || !entry.modified().isBefore(journalEntry.get().modified()))
             .isPresent()
         && !isOnMissingDrive(path, new Drives());
   }
@@ -306,37 +307,37 @@ final class MissingFiles {
     ObjectName target = options.target();
     Sync sync = new Sync(session, options.upload(), true);
     List<Content> present = new ArrayList<>();
-    Map<String, Listed> extra = new HashMap<>();
+    Map<String, Listed> storedOnly = new HashMap<>();
     sync.compareStored(
         tree,
         target,
         listed -> present.add(new Content(listed)),
-        listed -> extra.put(listed.key().value().substring(target.path().length()), listed));
-    heldChanged |= held.retainAll(extra.keySet());
-    extra.keySet().removeIf(path -> files.contains(path) || held.contains(path));
-    holdSuspicious(extra, present);
-    extra.keySet().removeAll(held);
+        listed -> storedOnly.put(listed.key().value().substring(target.path().length()), listed));
+    heldChanged |= held.retainAll(storedOnly.keySet());
+    storedOnly.keySet().removeIf(path -> files.contains(path) || held.contains(path));
+    holdSuspicious(storedOnly, present);
+    storedOnly.keySet().removeAll(held);
     // Update the history first, so that a file that returns later is uploaded again even if the
     // watcher is killed right now. A journal is remembered until it is really deleted, because the
     // marker file that signals a complete run has to wait for that.
-    extra.keySet().stream().filter(path -> !leftovers.contains(path)).forEach(history::remove);
+    storedOnly.keySet().stream().filter(path -> !leftovers.contains(path)).forEach(history::remove);
     var _ = history.save();
     try (Parallel parallel = new Parallel(session.stop())) {
-      extra
+      storedOnly
           .values()
           .forEach(listed -> parallel.start(0, () -> sync.remove(target, listed, report)));
       parallel.finish();
     }
-    extra.keySet().forEach(history::remove);
+    storedOnly.keySet().forEach(history::remove);
     confirmed.removeIf(path -> !files.contains(path));
     deletionPending = false;
   }
 
-  private void holdSuspicious(Map<String, Listed> extra, List<Content> present) {
+  private void holdSuspicious(Map<String, Listed> storedOnly, List<Content> present) {
     Drives drives = new Drives();
     Set<Content> kept = new HashSet<>(present);
     List<String> losses = new ArrayList<>();
-    extra.forEach((path, listed) -> {
+    storedOnly.forEach((path, listed) -> {
       if (confirmed.contains(path)) {
         return;
       }

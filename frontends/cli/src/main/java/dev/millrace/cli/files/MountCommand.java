@@ -50,13 +50,13 @@ public final class MountCommand implements Command {
   public void run(Arguments arguments, Session session) {
     ObjectName name = ObjectName.parse(arguments.word(0));
     String prefix = name.asFolder().path();
-    boolean writes = arguments.flag(WRITE);
+    boolean writable = arguments.flag(WRITE);
     Duration timeout = timeout(arguments);
     MountPoint point = new MountPoint(session.path(arguments.word(1)));
     if (!PathNames.isText(point.path())) {
       throw new UsageException("the name of the folder is not valid UTF-8: choose another");
     }
-    Path scratch = scratch(session, point, writes);
+    Path scratch = scratch(session, point, writable);
     BucketTree tree =
         new BucketTree(
             session.files(),
@@ -66,18 +66,18 @@ public final class MountCommand implements Command {
             scratch,
             Clock.system(),
             copied -> session.call(MoveOperations.NOTE_COPY, copied));
-    if (tree.isEmpty() && !prefix.isEmpty() && !writes) {
+    if (tree.isEmpty() && !prefix.isEmpty() && !writable) {
       throw new MillraceException(
           ErrorCode.NO_SUCH_KEY,
           Text.printable(name.toString())
               + ": there are no files in this folder: choose a folder listed by 'millrace ls', or add --write");
     }
-    Mount.Use use = writes ? Mount.Use.WRITING : Mount.Use.READING;
+    Mount.Use use = writable ? Mount.Use.WRITING : Mount.Use.READING;
     try (Mount mount =
             Mount.start(tree, point, use, e -> session.printNotice("" + e.getMessage()));
         tree) {
       point.widenReadAhead();
-      announce(new ObjectName(name.bucket(), prefix), point, writes, session);
+      announce(new ObjectName(name.bucket(), prefix), point, writable, session);
       awaitEnd(mount, session);
       for (String lost : tree.unsaved()) {
         session.report(
@@ -97,10 +97,10 @@ public final class MountCommand implements Command {
   }
 
   /// The folder for the files that are being written through a mount.
-  public static Path scratch(Session session, MountPoint point, boolean writes) {
+  public static Path scratch(Session session, MountPoint point, boolean writable) {
     Path scratch = session.path(session.variable("TMPDIR").orElse("/tmp"));
     if (new MountPoint(scratch).path().startsWith(point.path())
-        || (writes && !(Files.isDirectory(scratch) && Files.isWritable(scratch)))) {
+        || (writable && !(Files.isDirectory(scratch) && Files.isWritable(scratch)))) {
       throw MillraceException.invalid(
           "TMPDIR %s: the mount can't keep its temporary files there: set it to a writable folder outside the mount"
               .formatted(PathNames.shown(scratch)));
@@ -108,7 +108,8 @@ public final class MountCommand implements Command {
     return scratch;
   }
 
-  private static void announce(ObjectName name, MountPoint point, boolean writes, Session session) {
+  private static void announce(
+      ObjectName name, MountPoint point, boolean writable, Session session) {
     if (!session.millrace().remote()) {
       session.printNotice(
           "no node is running, so other commands on this home wait until the mount ends: to avoid this, run 'millrace up' before mounting");
@@ -117,22 +118,22 @@ public final class MountCommand implements Command {
     json.put("bucket", name.bucket().value());
     json.put("prefix", name.path());
     json.put("folder", point.path().toString());
-    json.put("write", writes);
+    json.put("write", writable);
     session.printResult(
         json,
-        Printable.of("mounted " + name + " on " + point.path() + (writes ? "" : ", read-only")));
+        Printable.of("mounted " + name + " on " + point.path() + (writable ? "" : ", read-only")));
     session.out().flushQuietly();
   }
 
   /// Waits until the folder is unmounted and its files are closed, or the command is stopped. Files
   /// stay open after a lazy unmount, and the kernel reports the last `close` slightly late.
   private static void awaitEnd(Mount mount, Session session) {
-    Duration look = Duration.ofMillis(200);
+    Duration pollInterval = Duration.ofMillis(200);
     while (!session.stop().requested() && (mount.mounted() || mount.hasOpenFiles())) {
-      Waits.pause("mount", look);
+      Waits.pause("mount", pollInterval);
     }
     if (mount.hasOpenFiles()) {
-      Waits.pause("mount", look);
+      Waits.pause("mount", pollInterval);
     }
   }
 }

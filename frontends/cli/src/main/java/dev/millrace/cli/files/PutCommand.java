@@ -80,14 +80,14 @@ public final class PutCommand implements Command {
       boolean requireFull,
       TransferReport report) {
     void run(List<String> typed) {
-      List<PutSource> found = look(typed);
+      List<PutSource> found = resolveSources(typed);
       if (filtered() && found.size() == 1 && !found.getFirst().folder()) {
         throw new UsageException(
             "--include and --exclude only apply to multiple files: specify a folder or several files");
       }
       List<PutSource> sources = found.stream().filter(this::accepted).toList();
       if (sources.isEmpty() && !found.isEmpty()) {
-        report.failed(nothing("the specified files"));
+        report.failed(nothingMatchesError("the specified files"));
       }
       PutSource.checkDistinct(sources, target, this::tree);
       for (PutSource source : sources) {
@@ -109,7 +109,7 @@ public final class PutCommand implements Command {
       return !filter.equals(KeyFilter.ALL);
     }
 
-    private static MillraceException nothing(String what) {
+    private static MillraceException nothingMatchesError(String what) {
       return new MillraceException(
           ErrorCode.NO_SUCH_FILE,
           what + ": nothing matches --include and --exclude: correct the patterns");
@@ -117,7 +117,7 @@ public final class PutCommand implements Command {
 
     private LocalTree tree(PutSource folder) {
       return new LocalTree(
-          folder.path(), session.home(), links, filter, filtered() ? folder.begin() : "");
+          folder.path(), session.home(), links, filter, filtered() ? folder.filterPrefix() : "");
     }
 
     private Uploads uploads() {
@@ -126,7 +126,7 @@ public final class PutCommand implements Command {
 
     // Resolves the sources that the user typed. One that can't be read is reported, and the others
     // are still stored.
-    private List<PutSource> look(List<String> typed) {
+    private List<PutSource> resolveSources(List<String> typed) {
       List<PutSource> found = new ArrayList<>();
       for (String source : typed) {
         if (source.equals(STANDARD_INPUT)) {
@@ -150,7 +150,7 @@ public final class PutCommand implements Command {
                 session.terminal().in(),
                 target.bucket(),
                 new ObjectKey(source.key()),
-                bytes -> report.at(bytes, -1)));
+                bytes -> report.showProgress(bytes, -1)));
         return;
       }
       Runnable transfer;
@@ -172,7 +172,7 @@ public final class PutCommand implements Command {
               new FolderUpload(session, uploads(), report, FolderUpload.Settings.PUT)
                   .run(tree, target.bucket(), source.key());
           if (!any && filtered()) {
-            report.failed(nothing(PathNames.shown(source.path())));
+            report.failed(nothingMatchesError(PathNames.shown(source.path())));
           }
         };
       }
@@ -187,7 +187,8 @@ public final class PutCommand implements Command {
 
     private void send(LocalFile file, ObjectKey key) {
       long total = file.expectedBytes().orElse(-1L);
-      switch (uploads().file(file, target.bucket(), key, bytes -> report.at(bytes, total))) {
+      switch (uploads()
+          .file(file, target.bucket(), key, bytes -> report.showProgress(bytes, total))) {
         case Uploads.Sent.Stored stored ->
             report.stored(PathNames.shown(file.path()), stored.version());
         case Uploads.Sent.Refused refused -> report.failed(refused.why());

@@ -63,7 +63,7 @@ record PutSource(String typed, Path path, boolean folder, boolean contents, Stri
   /// with the source's name, unless only its contents are uploaded.
   ///
   /// @throws MillraceException INVALID_KEY if the source's name can't be part of a key
-  String begin() {
+  String filterPrefix() {
     return contents ? "" : PathNames.lastName(path.toAbsolutePath().normalize()) + "/";
   }
 
@@ -81,19 +81,20 @@ record PutSource(String typed, Path path, boolean folder, boolean contents, Stri
   static void checkDistinct(
       List<PutSource> sources, ObjectName target, Function<PutSource, LocalTree> trees) {
     Map<String, PutSource> names = new HashMap<>();
-    boolean mixed = false;
+    boolean mayInterleave = false;
     for (PutSource source : sources) {
-      mixed |= source.contents() && sources.size() > 1;
+      mayInterleave |= source.contents() && sources.size() > 1;
       String name =
           source.folder() && !source.contents()
               ? source.key().substring(0, source.key().length() - 1)
               : source.key();
       PutSource other = source.contents() ? null : names.put(name, source);
       if (other != null) {
-        throw twice(other.typed(), source.typed(), new ObjectName(target.bucket(), name));
+        throw duplicateKeyError(
+            other.typed(), source.typed(), new ObjectName(target.bucket(), name));
       }
     }
-    if (mixed) {
+    if (mayInterleave) {
       checkFiles(sources, target, trees);
     }
   }
@@ -112,7 +113,8 @@ record PutSource(String typed, Path path, boolean folder, boolean contents, Stri
       Keys first = queue.remove();
       Keys second = queue.element();
       if (first.key.equals(second.key)) {
-        throw twice(first.path, second.path, new ObjectName(target.bucket(), first.key));
+        throw duplicateKeyError(
+            first.path, second.path, new ObjectName(target.bucket(), first.key));
       }
       if (first.advance()) {
         queue.add(first);
@@ -120,7 +122,7 @@ record PutSource(String typed, Path path, boolean folder, boolean contents, Stri
     }
   }
 
-  private static UsageException twice(String one, String other, ObjectName name) {
+  private static UsageException duplicateKeyError(String one, String other, ObjectName name) {
     return new UsageException(
         "'%s' and '%s' would both be stored as %s: rename one, or put it elsewhere"
             .formatted(one, other, name));

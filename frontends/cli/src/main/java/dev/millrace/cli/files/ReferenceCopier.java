@@ -35,7 +35,7 @@ final class ReferenceCopier implements AutoCloseable {
   private final boolean move;
   private final Progress progress;
   private final @Nullable JsonOut json;
-  private final Set<ObjectRef> made = new HashSet<>();
+  private final Set<ObjectRef> usedTargets = new HashSet<>();
 
   @GuardedBy("this")
   private long count;
@@ -55,11 +55,12 @@ final class ReferenceCopier implements AutoCloseable {
   /// Copies the objects that a name selects, and reports those that can't be copied. Throws if the
   /// name matches nothing or the store fails.
   ///
-  /// @param several whether other sources are being copied to the same target
-  void all(ObjectName source, SelectionOptions options, ObjectName target, boolean several) {
+  /// @param hasOtherSources whether other sources are being copied to the same target
+  void copyAll(
+      ObjectName source, SelectionOptions options, ObjectName target, boolean hasOtherSources) {
     SelectedObjects selected = SelectedObjects.of(files, source, options, false);
     KeySelection selection = selected.selection();
-    checkApart(source, selection, target);
+    requireDistinctTarget(source, selection, target);
     Iterator<Listed> listing = selected.listOrFail(files);
     Optional<AffectedLinksAndAnalyses> affected =
         move
@@ -84,13 +85,13 @@ final class ReferenceCopier implements AutoCloseable {
           continue;
         }
         try {
-          ObjectRef place = ObjectRef.current(target.bucket(), new ObjectKey(key));
-          if (several && !listed.folderMarker() && !made.add(place)) {
+          ObjectRef destination = ObjectRef.current(target.bucket(), new ObjectKey(key));
+          if (hasOtherSources && !listed.folderMarker() && !usedTargets.add(destination)) {
             throw invalid(
-                selected.ref(listed) + ": another source was stored as " + place,
+                selected.ref(listed) + ": another source was stored as " + destination,
                 "copy it to another place");
           }
-          parallel.start(0, () -> one(selected.ref(listed), place));
+          parallel.start(0, () -> copyOne(selected.ref(listed), destination));
         } catch (MillraceException e) {
           reportOrThrow(e);
         }
@@ -101,7 +102,7 @@ final class ReferenceCopier implements AutoCloseable {
   }
 
   // Copying a folder into itself would never end. Copying a name to itself does nothing.
-  private void checkApart(ObjectName source, KeySelection selection, ObjectName target) {
+  private void requireDistinctTarget(ObjectName source, KeySelection selection, ObjectName target) {
     if (!source.bucket().equals(target.bucket()) || selection.wildcards()) {
       return;
     }
@@ -124,9 +125,10 @@ final class ReferenceCopier implements AutoCloseable {
     return MillraceException.invalid(what + ": " + remedy);
   }
 
-  private void one(ObjectRef source, ObjectRef target) {
+  private void copyOne(ObjectRef source, ObjectRef target) {
     try {
-      done(move ? move(files, source, target) : files.copy(source, target.bucket(), target.key()));
+      recordCopied(
+          move ? move(files, source, target) : files.copy(source, target.bucket(), target.key()));
     } catch (MillraceException e) {
       reportOrThrow(e);
     }
@@ -157,7 +159,7 @@ final class ReferenceCopier implements AutoCloseable {
     }
   }
 
-  private synchronized void done(ObjectInfo version) {
+  private synchronized void recordCopied(ObjectInfo version) {
     count++;
     bytes += version.sizeBytes();
     session.warnIfUnderReplicated(version);

@@ -62,8 +62,8 @@ public final class RemoveCommand implements Command {
     if (versions && !options.recursive()) {
       throw new UsageException("--versions destroys everything under a prefix: add --recursive");
     }
-    boolean old = arguments.flag("--old-versions");
-    if (old && (versions || !options.recursive())) {
+    boolean oldVersionsOnly = arguments.flag("--old-versions");
+    if (oldVersionsOnly && (versions || !options.recursive())) {
       throw new UsageException(
           versions
               ? "--versions destroys the current versions too: use either --versions or --old-versions"
@@ -71,7 +71,9 @@ public final class RemoveCommand implements Command {
     }
     try (RemoveReport report =
         new RemoveReport(
-            session, old || versions || version.isPresent(), arguments.flag("--dry-run"))) {
+            session,
+            oldVersionsOnly || versions || version.isPresent(),
+            arguments.flag("--dry-run"))) {
       Removals removals = new Removals(session, options, versions, report);
       session.each(
           ObjectName.parseAll(arguments.words()),
@@ -79,14 +81,14 @@ public final class RemoveCommand implements Command {
             var affected = new AffectedLinksAndAnalyses(session, name, options.recursive());
             if (version.isPresent()) {
               removals.destroy(name.ref(version));
-            } else if (old) {
+            } else if (oldVersionsOnly) {
               new OldVersions(
                       session, SelectedObjects.of(removals.files(), name, options, true), report)
                   .destroy();
             } else {
               removals.remove(name);
             }
-            affected.nameLinks();
+            affected.warnAboutLinks();
           });
       report.summarise();
     }
@@ -100,15 +102,15 @@ public final class RemoveCommand implements Command {
 
     void remove(ObjectName name) {
       if (options.recursive() || KeyPattern.isIn(name.path())) {
-        selected(name);
+        removeSelected(name);
       } else {
-        one(name);
+        removeOne(name);
       }
     }
 
     // Deletes a single object. Its key may end with a slash, in which case only that object is
     // removed, and not the folder's contents.
-    private void one(ObjectName name) {
+    private void removeOne(ObjectName name) {
       options.refuseFilter();
       try {
         delete(ObjectRef.current(name.bucket(), name.key()));
@@ -128,11 +130,11 @@ public final class RemoveCommand implements Command {
                 SelectedObjects.literal(name, options)
                     + ": no such object: add --recursive to remove everything under it",
                 e)
-            : SelectedObjects.literal(name, options).nothing(files());
+            : SelectedObjects.literal(name, options).emptySelectionError(files());
       }
     }
 
-    private void selected(ObjectName name) {
+    private void removeSelected(ObjectName name) {
       SelectedObjects selected = SelectedObjects.of(files(), name, options, versions);
       Iterator<Listed> listing = selected.listOrFail(files());
       try (Parallel parallel = new Parallel(session.stop())) {
@@ -141,19 +143,19 @@ public final class RemoveCommand implements Command {
           if (report.dryRun()) {
             report.reportDryRun(listed.in(name.bucket())); // Keeps the listing's order.
           } else {
-            parallel.start(0, () -> listed(name, listed));
+            parallel.start(0, () -> removeListed(name, listed));
           }
         }
         parallel.finish();
       }
       if (options.recursive()) {
-        report.takePeriod().ifPresent(period -> noteDeletion(name, period));
+        report.takePeriod().ifPresent(period -> recordFolderDeletion(name, period));
       }
     }
 
     /// Records the deletion, so that the console knows which files to bring back when the folder is
     /// restored.
-    private void noteDeletion(ObjectName name, TrashOperations.Period period) {
+    private void recordFolderDeletion(ObjectName name, TrashOperations.Period period) {
       KeyScope folder = AffectedLinksAndAnalyses.scopes(name, true).getLast();
       try {
         var _ =
@@ -169,7 +171,7 @@ public final class RemoveCommand implements Command {
 
     // Removes a listed object or version. It isn't an error if another command has already removed
     // it.
-    private void listed(ObjectName name, Listed listed) {
+    private void removeListed(ObjectName name, Listed listed) {
       ObjectRef ref = listed.in(name.bucket());
       Runnable removal = versions ? () -> destroy(ref) : () -> delete(ref);
       Failures.tolerating(Set.of(ErrorCode.NO_SUCH_KEY, ErrorCode.NO_SUCH_VERSION), removal);

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// Reports what an `rm` did, or would do. Thread-safe.
 final class RemoveReport implements AutoCloseable {
   private final Session session;
-  private final boolean versions;
+  private final boolean destroysVersions;
   private final boolean dryRun;
   private final @Nullable JsonOut json;
 
@@ -26,12 +26,13 @@ final class RemoveReport implements AutoCloseable {
   private long count;
 
   @GuardedBy("this")
-  private LongSummaryStatistics times = new LongSummaryStatistics();
+  private LongSummaryStatistics markerTimes = new LongSummaryStatistics();
 
-  /// @param versions whether the command permanently deletes versions, rather than deleting objects
-  RemoveReport(Session session, boolean versions, boolean dryRun) {
+  /// @param destroysVersions whether the command permanently deletes versions, rather than deleting
+  ///   objects
+  RemoveReport(Session session, boolean destroysVersions, boolean dryRun) {
     this.session = session;
-    this.versions = versions;
+    this.destroysVersions = destroysVersions;
     this.dryRun = dryRun;
     this.json = session.json() ? JsonOut.array(session.out()) : null;
   }
@@ -42,15 +43,15 @@ final class RemoveReport implements AutoCloseable {
 
   /// Returns the time span of the delete markers created since the last call, if there are any.
   synchronized Optional<TrashOperations.Period> takePeriod() {
-    LongSummaryStatistics taken = times;
-    times = new LongSummaryStatistics();
+    LongSummaryStatistics taken = markerTimes;
+    markerTimes = new LongSummaryStatistics();
     return taken.getCount() == 0
         ? Optional.empty()
         : Optional.of(new TrashOperations.Period(taken.getMin(), taken.getMax()));
   }
 
   synchronized void removed(DeleteMarker marker) {
-    times.accept(marker.createdMillis());
+    markerTimes.accept(marker.createdMillis());
     count++;
     if (json != null) {
       json.element(JsonViews.version(marker));
@@ -70,7 +71,8 @@ final class RemoveReport implements AutoCloseable {
     if (json != null) {
       json.element(fields(ref, "dryRun"));
     } else {
-      String version = versions ? " " + ref.version().map(VersionId::toString).orElse("") : "";
+      String version =
+          destroysVersions ? " " + ref.version().map(VersionId::toString).orElse("") : "";
       var name = new ObjectName(ref.bucket(), ref.key().value());
       session.line(Printable.of("would " + verb() + " " + name + version));
     }
@@ -83,16 +85,16 @@ final class RemoveReport implements AutoCloseable {
   }
 
   private String verb() {
-    return versions ? "destroy" : "remove";
+    return destroysVersions ? "destroy" : "remove";
   }
 
   /// Prints the totals.
   synchronized void summarise() {
     if (json == null && count > 0) {
       session.line(
-          (dryRun ? "would " + verb() : versions ? "destroyed" : "removed")
+          (dryRun ? "would " + verb() : destroysVersions ? "destroyed" : "removed")
               + " "
-              + Printable.count(count, versions ? "version" : "object"));
+              + Printable.count(count, destroysVersions ? "version" : "object"));
     }
   }
 

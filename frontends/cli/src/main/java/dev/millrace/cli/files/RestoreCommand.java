@@ -50,7 +50,7 @@ public final class RestoreCommand implements Command {
           List.of("--recursive", "--at", "--by", "--delete", "--dry-run"),
           "--version selects a single version: omit %s");
       options.refuseFilter();
-      one(name, version.get(), session);
+      restoreVersion(name, version.get(), session);
       return;
     }
     if (!options.recursive() && name.folder()) {
@@ -76,15 +76,15 @@ public final class RestoreCommand implements Command {
       restore.run(at);
     }
     if (!arguments.flag("--dry-run")) {
-      new AffectedLinksAndAnalyses(session, name, options.recursive()).restored();
+      new AffectedLinksAndAnalyses(session, name, options.recursive()).resumeLinks();
     }
   }
 
-  private static void one(ObjectName name, VersionId version, Session session) {
+  private static void restoreVersion(ObjectName name, VersionId version, Session session) {
     ObjectInfo made =
         session.files().copy(name.ref(Optional.of(version)), name.bucket(), name.key());
     session.warnIfUnderReplicated(made);
-    new AffectedLinksAndAnalyses(session, name, false).restored();
+    new AffectedLinksAndAnalyses(session, name, false).resumeLinks();
     session.printResult(
         JsonViews.version(made), "restored " + name + " from " + version + " as " + made.id());
   }

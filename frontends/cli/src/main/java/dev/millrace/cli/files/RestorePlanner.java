@@ -62,41 +62,42 @@ record RestorePlanner(
           "a version is dated in the future, so its real age is unknown: choose one with 'millrace versions'");
     }
     List<Listed> old = history.stream().filter(it -> it.createdMillis() <= millis).toList();
-    Optional<Listed> own = old.stream().filter(it -> formerName(past, it).isEmpty()).findFirst();
+    Optional<Listed> versionUnderThisName =
+        old.stream().filter(it -> formerName(past, it).isEmpty()).findFirst();
     Optional<HistoryGap> gap =
         history.stream()
-            .takeWhile(it -> !own.equals(Optional.of(it)))
+            .takeWhile(it -> !versionUnderThisName.equals(Optional.of(it)))
             .filter(it ->
-                own.filter(version -> !version.deleteMarker()).isEmpty()
+                versionUnderThisName.filter(version -> !version.deleteMarker()).isEmpty()
                     || formerName(past, it).isEmpty())
             .flatMap(it -> Stream.ofNullable(past.gaps().get(it.version().toString())))
             .filter(it -> it.contains(millis))
             .findFirst();
     if (gap.isPresent()) {
-      return fail(key, gone(gap.get()));
+      return fail(key, gapMessage(gap.get()));
     }
-    if (own.filter(it -> !it.deleteMarker()).isPresent()
+    if (versionUnderThisName.filter(it -> !it.deleteMarker()).isPresent()
         || old.isEmpty()
         || old.getFirst().deleteMarker()) {
-      return planSteps(history, own, past);
+      return planSteps(history, versionUnderThisName, past);
     }
-    return arrived(history, old.getFirst(), past);
+    return planForMovedInFile(history, old.getFirst(), past);
   }
 
   /// Handles a key that had no file at the restore time, but to which an older file has since been
   /// moved. That file is restored to its content at that time, and is removed from this key only
   /// once its former name has that content.
-  private List<RestoreStep> arrived(List<Listed> history, Listed version, Past past) {
+  private List<RestoreStep> planForMovedInFile(List<Listed> history, Listed version, Past past) {
     String from = formerName(past, version).orElseThrow();
     boolean deleted = new KeyHistory(history).trash().contains(version);
-    boolean back = isBack.test(from);
-    if (back && (delete || deleted)) {
+    boolean restoredAtFormerName = isBack.test(from);
+    if (restoredAtFormerName && (delete || deleted)) {
       return planSteps(history, Optional.empty(), past);
     }
     boolean superseded = deleted && !history.getFirst().deleteMarker();
     List<RestoreStep> steps =
         new ArrayList<>(superseded ? List.of() : planSteps(history, Optional.of(version), past));
-    if (!back) {
+    if (!restoredAtFormerName) {
       steps.add(
           new Message(
               version.key(),
@@ -130,8 +131,9 @@ record RestorePlanner(
     changes.visit(key);
     if (changes.moved(key, past)) {
       List<RestoreStep> steps = at(key, history, past, changes.sinceMillis());
-      boolean settled = steps.isEmpty() && past.departure().map(Departure::existed).orElse(true);
-      return !settled && changes.othersChanged(history, past)
+      boolean nothingToDo =
+          steps.isEmpty() && past.departure().map(Departure::existed).orElse(true);
+      return !nothingToDo && changes.othersChanged(history, past)
           ? fail(
               key,
               "%s moved a file %s, and others have changed that file or this name too: choose a version with 'millrace versions'"
@@ -180,11 +182,12 @@ record RestorePlanner(
 
   /// Plans the steps that bring a key to the wanted state.
   ///
-  /// @param then the version or delete marker to return to, or empty if the key had none
-  private List<RestoreStep> planSteps(List<Listed> history, Optional<Listed> then, Past past) {
+  /// @param targetState the version or delete marker to return to, or empty if the key had none
+  private List<RestoreStep> planSteps(
+      List<Listed> history, Optional<Listed> targetState, Past past) {
     Listed current = history.getFirst();
     ObjectKey key = current.key();
-    Optional<Listed> wanted = then.filter(version -> !version.deleteMarker());
+    Optional<Listed> wanted = targetState.filter(version -> !version.deleteMarker());
     if (wanted
         .map(it -> same(files, selected, current, it) && !repairs(current, it))
         .orElse(current.deleteMarker())) {
@@ -222,7 +225,7 @@ record RestorePlanner(
         : List.of(step);
   }
 
-  static String gone(HistoryGap gap) {
+  static String gapMessage(HistoryGap gap) {
     return "its earlier version %s, so nothing is changed: %s"
         .formatted(
             gap.fromMillis() == 0 ? "may have expired" : "has expired or was destroyed",

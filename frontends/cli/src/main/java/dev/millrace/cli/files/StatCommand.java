@@ -43,7 +43,7 @@ public final class StatCommand implements Command {
       Map<String, @Nullable Object> fields = JsonViews.version(found);
       fields.put(
           "provenance",
-          explain(found, session, Integer.MAX_VALUE).map(ProvenanceViews::shape).orElse(null));
+          explain(found, session, Integer.MAX_VALUE).map(ProvenanceViews::toJson).orElse(null));
       popularity.ifPresent(known -> {
         fields.put("requests", known.requests());
         fields.put(
@@ -64,10 +64,10 @@ public final class StatCommand implements Command {
             : ByteUnits.format(found.sizeBytes()) + " (" + found.sizeBytes() + " B)");
     session.field("version", found.id().toString());
     session.field("created", session.time(found.createdMillis()));
-    file(found, session);
+    printFileAttributes(found, session);
     session.field("etag", found.etag());
     if (found.sizeBytes() > Limits.INLINE_BYTES) {
-      PolicyArguments.striped(session).stream()
+      PolicyArguments.erasureCodedBuckets(session).stream()
           .filter(bucket -> bucket.name().equals(found.bucket()))
           .forEach(bucket -> session.field("policy", PolicyArguments.describe(bucket.policy())));
     }
@@ -81,7 +81,7 @@ public final class StatCommand implements Command {
           .forEach(cache ->
               session.field("parts", ByteUnits.format(cache.bytes()) + " on " + cache.machine()));
     });
-    origin(found, session);
+    printOrigin(found, session);
     found.metadata().forEach((header, value) -> session.field("metadata", header + "=" + value));
   }
 
@@ -100,7 +100,7 @@ public final class StatCommand implements Command {
     }
   }
 
-  private static void file(ObjectInfo found, Session session) {
+  private static void printFileAttributes(ObjectInfo found, Session session) {
     FileAttributes file = found.file();
     if (file.link()) {
       session.field("kind", "symbolic link (its bytes are the path that it points to)");
@@ -112,7 +112,7 @@ public final class StatCommand implements Command {
     }
   }
 
-  private static void origin(ObjectInfo found, Session session) {
+  private static void printOrigin(ObjectInfo found, Session session) {
     Optional<Explanation> known = explain(found, session, 0);
     if (known.isEmpty()) {
       found.producer().ifPresent(job -> session.field("job", job + ", whose record was deleted"));
@@ -129,11 +129,11 @@ public final class StatCommand implements Command {
 
   /// Explains which job and inputs produced an object. Returns empty if no job produced it, or if
   /// the job's record was deleted.
-  private static Optional<Explanation> explain(ObjectInfo found, Session session, int mostInputs) {
+  private static Optional<Explanation> explain(ObjectInfo found, Session session, int maxInputs) {
     if (found.producer().isEmpty()) {
       return Optional.empty();
     }
     return Failures.emptyOn(
-        ErrorCode.NO_SUCH_JOB, () -> ResultProvenance.explain(session.jobs(), found, mostInputs));
+        ErrorCode.NO_SUCH_JOB, () -> ResultProvenance.explain(session.jobs(), found, maxInputs));
   }
 }

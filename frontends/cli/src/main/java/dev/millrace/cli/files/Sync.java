@@ -51,7 +51,7 @@ final class Sync {
   private final boolean delete;
 
   /// Whether a downloaded file may have been given a different name by the file system.
-  private boolean namesInDoubt;
+  private boolean namesMayBeRewritten;
 
   Sync(Session session, FolderUpload.Settings settings, boolean delete) {
     this.session = session;
@@ -63,7 +63,7 @@ final class Sync {
   /// Copies from the local folder to the store.
   ///
   /// @param allowMissingDrive whether to delete the files of a drive that is no longer mounted
-  void up(Path source, SymlinkMode links, ObjectName target, boolean allowMissingDrive) {
+  void upload(Path source, SymlinkMode links, ObjectName target, boolean allowMissingDrive) {
     requireFolder(source);
     LocalTree first = tree(source, links);
     var drives = new KnownDrives(session);
@@ -140,7 +140,7 @@ final class Sync {
     var names = new LocalNames(tree.root());
     Set<Path> skipped = new HashSet<>();
     FolderDiff sides =
-        sides(tree, target)
+        diff(tree, target)
             .onFolder((path, marker) -> {
               if (names.problem(path.substring(0, path.length() - 1)).isEmpty()
                   && !Files.isDirectory(PathNames.parse(tree.root(), path))) {
@@ -211,12 +211,12 @@ final class Sync {
 
   /// Copies from the store to the local folder. Fails with NO_SUCH_KEY if the source is empty,
   /// because that is more likely a typo than a request to empty the target.
-  void down(ObjectName source, Path target) {
+  void downloadAll(ObjectName source, Path target) {
     if (!StoredListing.all(files, source.bucket(), source.path()).hasNext()) {
       throw NotFoundErrors.prefix(source.toString(), source.bucket());
     }
-    boolean there = Files.exists(target);
-    if (settings.dryRun() && !there) {
+    boolean targetExists = Files.exists(target);
+    if (settings.dryRun() && !targetExists) {
       throw new MillraceException(
           ErrorCode.NO_SUCH_FILE,
           target + ": no such folder: all objects would be downloaded to it");
@@ -228,7 +228,7 @@ final class Sync {
       FolderDownload download = new FolderDownload(session, folder);
       List<FolderDiff.Step.Pair> blocked = new ArrayList<>();
       Map<String, Listed> folders = new LinkedHashMap<>();
-      FolderDiff sides = sides(local(target), source).onFolder(folders::put);
+      FolderDiff sides = diff(local(target), source).onFolder(folders::put);
       while (sides.hasNext()) {
         switch (sides.next()) {
           case FolderDiff.Step.Skipped _ -> {}
@@ -238,21 +238,21 @@ final class Sync {
           case FolderDiff.Step.Pair pair when isBlocked(pair, target) -> blocked.add(pair);
           case FolderDiff.Step.Pair pair -> {
             if (pair.stored().isPresent()) {
-              read(download, source, pair, parallel, report);
+              downloadIfDifferent(download, source, pair, parallel, report);
             }
           }
         }
       }
       parallel.finish();
       download.makeLinks(report);
-      if (delete && namesInDoubt && report.failures() == 0) {
+      if (delete && namesMayBeRewritten && report.failures() == 0) {
         reportRewrittenNames(source, target, report);
       }
       if (mayDelete(report.failures())) {
         removeLocal(target, source, report);
         blocked.stream()
             .map(pair -> PathNames.parse(target, pair.path()))
-            .filter(path -> isBelowFolders(path, target))
+            .filter(path -> hasNoLinkAbove(path, target))
             .forEach(Sync::removeEmptyFolders);
       }
       download(blocked, source, target, report);
@@ -268,7 +268,7 @@ final class Sync {
   /// otherwise be deleted as extra files.
   private void reportRewrittenNames(ObjectName source, Path target, TransferReport report) {
     var names = new LocalNames(target);
-    sides(local(target), source)
+    diff(local(target), source)
         .forEachRemaining(step -> {
           if (step instanceof FolderDiff.Step.Pair pair && pair.local().isEmpty()) {
             names
@@ -310,18 +310,18 @@ final class Sync {
     }
     FolderDownload download = new FolderDownload(session, new KeyFolder(target));
     try (Parallel parallel = new Parallel(session.stop())) {
-      pairs.forEach(pair -> read(download, source, pair, parallel, report));
+      pairs.forEach(pair -> downloadIfDifferent(download, source, pair, parallel, report));
       parallel.finish();
     }
     download.makeLinks(report);
   }
 
   /// Whether none of the folders between `root` and `path` is a symbolic link.
-  private static boolean isBelowFolders(Path path, Path root) {
+  private static boolean hasNoLinkAbove(Path path, Path root) {
     Path parent = path.getParent();
     return parent == null
         || parent.equals(root)
-        || (!Files.isSymbolicLink(parent) && isBelowFolders(parent, root));
+        || (!Files.isSymbolicLink(parent) && hasNoLinkAbove(parent, root));
   }
 
   /// Removes a folder tree that contains only folders. A tree that contains an excluded file is
@@ -353,7 +353,7 @@ final class Sync {
     Files.delete(folder);
   }
 
-  private void read(
+  private void downloadIfDifferent(
       FolderDownload download,
       ObjectName source,
       FolderDiff.Step.Pair pair,
@@ -364,7 +364,7 @@ final class Sync {
       if (settings.dryRun()) {
         report.wouldRead(source.bucket(), stored);
       } else {
-        namesInDoubt |= LocalNames.mayBeRewritten(pair.path());
+        namesMayBeRewritten |= LocalNames.mayBeRewritten(pair.path());
         download.start(source.bucket(), stored, pair.path(), parallel, report);
       }
       return;
@@ -389,7 +389,7 @@ final class Sync {
   }
 
   private void removeLocal(Path target, ObjectName source, TransferReport report) {
-    FolderDiff sides = sides(local(target), source);
+    FolderDiff sides = diff(local(target), source);
     while (sides.hasNext()) {
       session.stop().check();
       switch (sides.next()) {
@@ -439,7 +439,7 @@ final class Sync {
     return new LocalTree(folder, session.home(), links, settings.filter(), "");
   }
 
-  private FolderDiff sides(LocalTree tree, ObjectName stored) {
+  private FolderDiff diff(LocalTree tree, ObjectName stored) {
     return new FolderDiff(
         tree,
         StoredListing.all(files, stored.bucket(), stored.path()),

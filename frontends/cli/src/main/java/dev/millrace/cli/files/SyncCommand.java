@@ -96,20 +96,26 @@ public final class SyncCommand implements Command {
     refuseConflicts(arguments);
     if (arguments.flag("--confirm-missing")) {
       MissingFiles.confirm(session, session.path(source), ObjectName.parse(target).asFolder());
-    } else if (goesUp(source, target, session)) {
+    } else if (isUpload(source, target, session)) {
       Path local = session.path(source);
       ObjectName stored = ObjectName.parse(target).asFolder();
       SymlinkMode links = LinkOptions.links(arguments);
       if (watch) {
         var options =
             new FolderWatch.Options(
-                local, links, stored, settings, delete, settle(arguments), safeguards(arguments));
+                local,
+                links,
+                stored,
+                settings,
+                delete,
+                settleTime(arguments),
+                safeguards(arguments));
         WatchReporter.run(new FolderWatch(session, options, Clock.system()), arguments, session);
       } else if (arguments.flag("--check")) {
         new Sync(session, settings, false).check(local, links, stored);
       } else {
         new Sync(session, settings, delete)
-            .up(local, links, stored, arguments.flag("--allow-missing-drive"));
+            .upload(local, links, stored, arguments.flag("--allow-missing-drive"));
       }
     } else if (watch) {
       throw new UsageException(
@@ -122,7 +128,7 @@ public final class SyncCommand implements Command {
           List.of("--links", "--allow-missing-drive"),
           "%s only applies to uploads: remove the option");
       new Sync(session, settings, delete)
-          .down(ObjectName.parse(source).asFolder(), session.outputPath(target));
+          .downloadAll(ObjectName.parse(source).asFolder(), session.outputPath(target));
     }
   }
 
@@ -168,7 +174,7 @@ public final class SyncCommand implements Command {
     return new FolderWatch.Safeguards(KeyFilter.of(markers, List.of()), maxDelete);
   }
 
-  private static Duration settle(Arguments arguments) {
+  private static Duration settleTime(Arguments arguments) {
     Duration settle = arguments.duration("--settle", "30s or 5min").orElse(DEFAULT_SETTLE);
     if (settle.compareTo(MIN_SETTLE) < 0 || settle.compareTo(MAX_SETTLE) > 0) {
       throw new UsageException("--settle is out of range: use a time from 1s to 7d");
@@ -178,7 +184,7 @@ public final class SyncCommand implements Command {
 
   /// Whether the sync is an upload. The local side is the one without `mr://`, or else the one that
   /// exists on this machine.
-  private static boolean goesUp(String source, String target, Session session) {
+  private static boolean isUpload(String source, String target, Session session) {
     boolean sourceStored = source.startsWith(ObjectName.SCHEME);
     boolean targetStored = target.startsWith(ObjectName.SCHEME);
     if (sourceStored && targetStored) {
@@ -190,12 +196,12 @@ public final class SyncCommand implements Command {
     if (!session.terminal().paths().withoutDrive(source).equals(source)) {
       return true; // A path with a drive letter is local even if it doesn't exist.
     }
-    boolean sourceThere = Files.exists(session.path(source));
-    if (sourceThere && Files.exists(session.path(target))) {
+    boolean sourceExists = Files.exists(session.path(source));
+    if (sourceExists && Files.exists(session.path(target))) {
       throw new UsageException(
           "both '%s' and '%s' are local files: prefix the one in the store with mr://"
               .formatted(Text.printable(source), Text.printable(target)));
     }
-    return sourceThere;
+    return sourceExists;
   }
 }

@@ -105,7 +105,7 @@ public final class TransferReport implements AutoCloseable {
   }
 
   /// Shows the progress of a single large file.
-  void at(long bytes, long totalBytes) {
+  void showProgress(long bytes, long totalBytes) {
     progress.at(bytes, totalBytes, "");
   }
 
@@ -129,14 +129,14 @@ public final class TransferReport implements AutoCloseable {
   /// Reports in a dry run that this file would be stored, or would get another time or mode.
   synchronized void wouldStore(LocalFile file, BucketName bucket, ObjectKey key) {
     copied(file.sizeBytes());
-    say("wouldStore", direction.planned, bucket, key);
+    printAction("wouldStore", direction.planned, bucket, key);
   }
 
   /// Reports in a dry run that this object would be downloaded, or a file would get another time or
   /// mode.
   synchronized void wouldRead(BucketName bucket, Listed listed) {
     copied(listed.sizeBytes());
-    say("wouldRead", direction.planned, bucket + "/" + listed.key());
+    printAction("wouldRead", direction.planned, bucket + "/" + listed.key());
   }
 
   /// Records a local file that isn't uploaded, because the stored object is identical.
@@ -170,7 +170,7 @@ public final class TransferReport implements AutoCloseable {
   synchronized void updated(Path target) {
     updatedCount++;
     if (asJson) {
-      say("updated", "", target.toString());
+      printAction("updated", "", target.toString());
     }
   }
 
@@ -178,7 +178,7 @@ public final class TransferReport implements AutoCloseable {
   synchronized void removed(BucketName bucket, ObjectKey key) {
     removedCount++;
     if (dryRun || asJson) {
-      say(dryRun ? "wouldRemove" : "removed", "would remove ", bucket, key);
+      printAction(dryRun ? "wouldRemove" : "removed", "would remove ", bucket, key);
     } else if (live) {
       log("removed " + bucket + "/" + key);
     }
@@ -188,7 +188,7 @@ public final class TransferReport implements AutoCloseable {
   synchronized void removed(Path target) {
     removedCount++;
     if (dryRun || asJson) {
-      say(dryRun ? "wouldRemove" : "removed", "would remove ", target.toString());
+      printAction(dryRun ? "wouldRemove" : "removed", "would remove ", target.toString());
     }
   }
 
@@ -272,7 +272,7 @@ public final class TransferReport implements AutoCloseable {
     }
   }
 
-  private void say(String action, String text, BucketName bucket, ObjectKey key) {
+  private void printAction(String action, String text, BucketName bucket, ObjectKey key) {
     if (!asJson) {
       session.line(text + Printable.of(bucket + "/" + key));
       return;
@@ -284,7 +284,7 @@ public final class TransferReport implements AutoCloseable {
     print(fields);
   }
 
-  private void say(String action, String text, String target) {
+  private void printAction(String action, String text, String target) {
     if (!asJson) {
       session.line(text + Printable.of(target));
     } else {

@@ -103,7 +103,7 @@ final class WatchUploads {
   /// files in and below that folder, because it may be a marker that tells readers that the folder
   /// is complete.
   void inParallel(List<Due> batch) {
-    list(batch);
+    lookUpStoredFiles(batch);
     List<Due> ordered = batch.stream().sorted(OLDEST_FIRST).toList();
     Map<String, Due> newest = new HashMap<>();
     ordered.forEach(due -> newest.put(SpecialFileNames.folder(due.path()), due));
@@ -133,7 +133,7 @@ final class WatchUploads {
   /// Files whose uploads have often ended with a server failure go last, and the others oldest
   /// first.
   void inSequence(List<Due> batch, Predicate<Due> ready) {
-    list(batch);
+    lookUpStoredFiles(batch);
     for (Due due :
         batch.stream()
             .sorted(Comparator.comparingInt(Due::outages).thenComparing(OLDEST_FIRST))
@@ -164,8 +164,8 @@ final class WatchUploads {
   }
 
   /// Finds the stored counterparts of the files, and which of them are lost.
-  private void list(List<Due> batch) {
-    forgetOtherBucket();
+  private void lookUpStoredFiles(List<Due> batch) {
+    resetIfBucketReplaced();
     history.setProperty("drive", drives.of(options.source()));
     TreeSet<String> paths = new TreeSet<>(KeyOrder::compare);
     batch.forEach(due -> paths.add(due.path()));
@@ -198,12 +198,15 @@ final class WatchUploads {
 
   /// Clears the history if the bucket has been replaced by a new one with the same name, perhaps on
   /// another server. That bucket must receive all files again.
-  private void forgetOtherBucket() {
+  private void resetIfBucketReplaced() {
     session.files().buckets().stream()
         .filter(bucket -> bucket.name().equals(target.bucket()))
         .map(bucket -> Long.toString(bucket.createdMillis()))
         .forEach(created -> {
-          if (history.property("bucket").filter(known -> !known.equals(created)).isPresent()) {
+          if (history
+              .property("bucket")
+              .filter(historyEntry -> !historyEntry.equals(created))
+              .isPresent()) {
             history.clear();
             files.compareAllAgain();
           }
@@ -217,7 +220,7 @@ final class WatchUploads {
     private final String path;
     private final LocalFile file;
     private final String drive;
-    private final Optional<Entry> known;
+    private final Optional<Entry> historyEntry;
     private final Optional<Listed> current;
     private final Optional<WatchedFiles.Growth> growth;
     private @Nullable String md5;
@@ -227,15 +230,15 @@ final class WatchUploads {
       this.path = due.path();
       this.file = due.file();
       this.drive = drives.of(PathNames.parse(options.source(), SpecialFileNames.folder(path)));
-      this.known = history.get(path);
+      this.historyEntry = history.get(path);
       this.current = Optional.ofNullable(stored.get(path));
       this.growth = files.growth(path);
       if (SpecialFileNames.isTemporary(path)
-          && known.filter(entry -> entry.describes(file)).isEmpty()) {
+          && historyEntry.filter(entry -> entry.describes(file)).isEmpty()) {
         // Even if the response to this upload is lost, the file must be cleaned up later.
         String etag =
             current
-                .filter(listed -> known.isPresent() && known.get().owns(listed))
+                .filter(listed -> historyEntry.isPresent() && historyEntry.get().owns(listed))
                 .map(Listed::etag)
                 .orElse("");
         history.put(path, entry(Stage.SENDING, etag, 0));
@@ -263,18 +266,20 @@ final class WatchUploads {
     private void compareAndStore(ObjectKey key) {
       Optional<Listed> readable =
           current.filter(listed -> !lost.contains(listed.in(target.bucket())));
-      Optional<Entry> unchanged = known.filter(this::isUnchangedSince);
+      Optional<Entry> unchanged = historyEntry.filter(this::isUnchangedSince);
       Optional<Listed> same =
           readable.filter(listed ->
               unchanged.map(entry -> entry.owns(listed)).orElseGet(() -> hasSameBytes(listed)));
       if (same.isPresent() && FolderUpload.hasAttributes(same.get(), file)) {
         boolean recent = clock.currentMillis() - same.get().storedMillis() < RECENT_MILLIS;
-        int checks =
+        int remainingChecks =
             unchanged
                 .map(Entry::checks)
                 .orElse(
-                    known.isPresent() || due.distrusted() ? WatchedFiles.CHECKS : recent ? 1 : 0);
-        results.add(() -> stored(same.get().etag(), checks));
+                    historyEntry.isPresent() || due.distrusted()
+                        ? WatchedFiles.VERIFICATIONS
+                        : recent ? 1 : 0);
+        results.add(() -> stored(same.get().etag(), remainingChecks));
         return;
       }
       if (same.isEmpty() && readable.equals(current)) {
@@ -305,7 +310,7 @@ final class WatchUploads {
     private boolean hasSameBytes(Listed listed) {
       boolean trusted =
           options.upload().byTime()
-              && known.isEmpty()
+              && historyEntry.isEmpty()
               && !due.distrusted()
               && TimeUnit.NANOSECONDS.toMillis(due.changeNanos()) < listed.storedMillis();
       return LocalFileComparison.sameSizeAndKind(file, listed)
@@ -315,7 +320,7 @@ final class WatchUploads {
     /// Returns the ETag of an earlier version with this file's time and content. If the history
     /// doesn't know the file, such a version shows that it was uploaded and then replaced.
     private Optional<String> earlierVersion(ObjectKey key) {
-      if (known.isPresent() || current.isEmpty() || due.distrusted()) {
+      if (historyEntry.isPresent() || current.isEmpty() || due.distrusted()) {
         return Optional.empty();
       }
       return session
@@ -348,22 +353,22 @@ final class WatchUploads {
 
     private void uploaded(String etag) {
       listener.uploaded();
-      long tail = tail(file.sizeBytes());
+      long tail = tailChecksum(file.sizeBytes());
       boolean appended =
           growth
               .filter(before ->
                   before.sizeBytes() < file.sizeBytes()
-                      && tail(before.sizeBytes()) == before.tail())
+                      && tailChecksum(before.sizeBytes()) == before.tail())
               .isPresent();
       results.add(() -> {
         files.uploaded(path, tail, appended, clock.nanoTime());
-        stored(etag, WatchedFiles.CHECKS);
+        stored(etag, WatchedFiles.VERIFICATIONS);
         var _ = history.save(); // The watcher reports a failure at the end of its step.
       });
     }
 
     /// A checksum of the bytes just before `end`, which tells an append from a rewrite.
-    private long tail(long end) {
+    private long tailChecksum(long end) {
       CRC32C checksum = new CRC32C();
       if (file.regular()) {
         try (InputStream in = Files.newInputStream(file.path())) {
@@ -377,9 +382,9 @@ final class WatchUploads {
       return checksum.getValue();
     }
 
-    private void stored(String etag, int checks) {
-      history.put(path, entry(Stage.STORED, etag, checks));
-      files.stored(path, checks, clock.nanoTime());
+    private void stored(String etag, int remainingChecks) {
+      history.put(path, entry(Stage.STORED, etag, remainingChecks));
+      files.stored(path, remainingChecks, clock.nanoTime());
     }
 
     private void conflict(String etag) {
@@ -406,14 +411,14 @@ final class WatchUploads {
       results.add(() -> files.failed(path, String.valueOf(error.getMessage()), clock.nanoTime()));
     }
 
-    private Entry entry(Stage stage, String etag, int checks) {
+    private Entry entry(Stage stage, String etag, int remainingChecks) {
       return new Entry(
           stage,
           file.sizeBytes(),
           file.modified().toInstant(),
           due.changeNanos(),
           etag,
-          checks,
+          remainingChecks,
           drive);
     }
   }

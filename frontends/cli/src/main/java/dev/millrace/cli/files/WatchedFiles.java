@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 final class WatchedFiles {
   /// How many times an uploaded file is read again to verify that its content hasn't changed: once
   /// soon after its upload, and once later.
-  static final int CHECKS = 2;
+  static final int VERIFICATIONS = 2;
 
   private static final int FIRST_CHECK_SETTLES = 6;
   private static final long LAST_CHECK_NANOS = Duration.ofHours(1).toNanos();
@@ -125,10 +125,10 @@ final class WatchedFiles {
   private final Set<String> foldersWithNewMarkers = new HashSet<>();
   private final KeyFilter extraMarkers;
   private final long settleNanos;
-  private long scan;
+  private long scanNumber;
   private long scanStartNanos;
   private int seenCount;
-  private int turns = 1;
+  private int changeTimeCheckPeriod = 1;
 
   WatchedFiles(Duration settle, KeyFilter extraMarkers) {
     this.settleNanos = settle.toNanos();
@@ -136,10 +136,10 @@ final class WatchedFiles {
   }
 
   void beginScan(long nowNanos) {
-    scan++;
+    scanNumber++;
     scanStartNanos = nowNanos;
     seenCount = 0;
-    turns = 1 + states.size() / CHANGE_TIMES_PER_SCAN;
+    changeTimeCheckPeriod = 1 + states.size() / CHANGE_TIMES_PER_SCAN;
   }
 
   /// Records a file that the current scan has found, and returns what is due for it.
@@ -150,10 +150,10 @@ final class WatchedFiles {
       state = new State();
       states.put(path, state);
     } else if (state.matches(file) && !hasNewChangeTime(path, state, file)) {
-      state.lastScan = scan;
+      state.lastScan = scanNumber;
       return action(state);
     }
-    state.lastScan = scan;
+    state.lastScan = scanNumber;
     state.sizeBytes = file.sizeBytes();
     state.modified = file.modified();
     state.mode = file.mode().orElse(0);
@@ -163,7 +163,9 @@ final class WatchedFiles {
   }
 
   private boolean hasNewChangeTime(String path, State state, LocalFile file) {
-    return (state.pending != null || state.beforeMarker || (path.hashCode() + scan) % turns == 0)
+    return (state.pending != null
+            || state.beforeMarker
+            || (path.hashCode() + scanNumber) % changeTimeCheckPeriod == 0)
         && file.readChangeNanos() != state.changeNanos;
   }
 
@@ -217,10 +219,10 @@ final class WatchedFiles {
   /// Forgets the files that have been missing for the settle time, and returns them. A renamed file
   /// is therefore due under its new name before its old name is forgotten.
   List<String> endScan(long nowNanos) {
-    missing.values().removeIf(state -> state.lastScan == scan);
+    missing.values().removeIf(state -> state.lastScan == scanNumber);
     if (seenCount + missing.size() != states.size()) {
       states.forEach((path, state) -> {
-        if (state.lastScan != scan && missing.putIfAbsent(path, state) == null) {
+        if (state.lastScan != scanNumber && missing.putIfAbsent(path, state) == null) {
           state.missingSinceNanos = nowNanos;
         }
       });
@@ -285,13 +287,15 @@ final class WatchedFiles {
   /// files that are older than the marker always block it. Newer ones block it only for
   /// `OVERDUE_SETTLES` settle times.
   Optional<String> blocker(String marker) {
-    State own = state(marker);
+    State markerState = state(marker);
     String folder = SpecialFileNames.folder(marker);
-    boolean patient = scanStartNanos - own.lastChangedNanos < OVERDUE_SETTLES * settleNanos;
+    boolean waitsForNewerFiles =
+        scanStartNanos - markerState.lastChangedNanos < OVERDUE_SETTLES * settleNanos;
     return below(waiting, folder)
         .filter(entry -> {
-          int order = entry.getValue().modified.compareTo(own.modified);
-          return order < 0 || (!isWaitingMarker(entry.getKey()) && (order == 0 || patient));
+          int order = entry.getValue().modified.compareTo(markerState.modified);
+          return order < 0
+              || (!isWaitingMarker(entry.getKey()) && (order == 0 || waitsForNewerFiles));
         })
         .map(Map.Entry::getKey)
         .findFirst()
@@ -354,7 +358,9 @@ final class WatchedFiles {
         path,
         checks == 0 ? Action.NONE : Action.VERIFY,
         nowNanos
-            + (checks == CHECKS ? firstCheckNanos : Math.max(firstCheckNanos, LAST_CHECK_NANOS)));
+            + (checks == VERIFICATIONS
+                ? firstCheckNanos
+                : Math.max(firstCheckNanos, LAST_CHECK_NANOS)));
   }
 
   /// Records that someone removed or replaced the stored file. It is compared again from time to

@@ -108,7 +108,7 @@ final class WholeMove {
       return;
     }
     plan.effects().forEach(effect -> session.printNotice(effect.text()));
-    requireAnswers(plan, request);
+    requireConfirmations(plan, request);
     report(move(request));
   }
 
@@ -133,7 +133,7 @@ final class WholeMove {
           .forEach(paths::add);
     }
     if (paths.isEmpty()) {
-      throw selected.nothing(files);
+      throw selected.emptySelectionError(files);
     }
     return paths.stream()
         .map(path -> rename(new KeyScope(source.bucket(), path), selection, target))
@@ -151,13 +151,14 @@ final class WholeMove {
   /// Works out the destination of a file or folder. A `KeySelection` can only map file keys, so a
   /// folder is mapped by way of a dummy key inside it.
   static Renamed rename(KeyScope from, KeySelection selection, ObjectName target) {
-    String probe = from.folder() ? "x" : "";
-    String place = selection.at(target.path(), from.path() + probe);
+    String dummyName = from.folder() ? "x" : "";
+    String place = selection.at(target.path(), from.path() + dummyName);
     return new Renamed(
-        from, new KeyScope(target.bucket(), place.substring(0, place.length() - probe.length())));
+        from,
+        new KeyScope(target.bucket(), place.substring(0, place.length() - dummyName.length())));
   }
 
-  private void requireAnswers(Plan plan, Request request) {
+  private void requireConfirmations(Plan plan, Request request) {
     if (plan.merges() && !request.merge()) {
       throw refusal("the folder already exists: choose another name, or add --merge");
     }

@@ -133,7 +133,7 @@ public final class BashCompletion {
     }
     script.append("  esac\n}\n\n# What run takes with a program.\n");
     script.append("_millrace_program() {\n  case $1 in\n");
-    List<String> plain =
+    List<String> runOptions =
         manual.commands().stream()
             .filter(command -> command.name().equals("run"))
             .flatMap(command -> command.options().stream())
@@ -142,22 +142,22 @@ public final class BashCompletion {
             .toList();
     for (ProgramPage program : manual.programs()) {
       script.append("    ").append(program.name()).append(")\n");
-      List<String> options = new ArrayList<>(plain);
+      List<String> options = new ArrayList<>(runOptions);
       options.addAll(names(program.options()));
       assign("options", options);
       assign("choices", program.choices());
       script.append("      ;;\n");
     }
     script.append("  esac\n}\n\n");
-    values(manual);
+    addValueFunction(manual);
   }
 
-  private void values(Manual manual) {
+  private void addValueFunction(Manual manual) {
     script.append("# What the value is that an option takes: of a command, a program, by name.\n");
     script.append("# Fails when it takes none.\n");
     script.append("_millrace_value() {\n  words= choices=\n  case $1:$2:$3 in\n");
     for (ProgramPage program : manual.programs()) {
-      program.options().forEach(option -> value("run:" + program.name() + ":", option));
+      program.options().forEach(option -> addValueCase("run:" + program.name() + ":", option));
     }
     for (CommandPage command : manual.commands()) {
       // A command may have a flag with the same name as a global option that takes a value. List
@@ -171,14 +171,14 @@ public final class BashCompletion {
               script.append(
                   "    " + command.name() + ":*:" + option.longName() + ") return 1 ;;\n"));
     }
-    manual.common().forEach(option -> value("*:*:", option));
+    manual.common().forEach(option -> addValueCase("*:*:", option));
     for (CommandPage command : manual.commands()) {
-      command.options().forEach(option -> value(command.name() + ":*:", option));
+      command.options().forEach(option -> addValueCase(command.name() + ":*:", option));
     }
     script.append("    *) return 1 ;;\n  esac\n}\n\n");
   }
 
-  private void value(String head, OptionLine option) {
+  private void addValueCase(String head, OptionLine option) {
     if (option.value().isEmpty()) {
       return;
     }

@@ -19,8 +19,8 @@ record Blob(String name, long sizeBytes, Optional<String> digest, Opener content
     InputStream open() throws IOException;
   }
 
-  Blob expecting(String wanted) {
-    return new Blob(name, sizeBytes, Optional.of(wanted), content);
+  Blob expecting(String expectedDigest) {
+    return new Blob(name, sizeBytes, Optional.of(expectedDigest), content);
   }
 
   /// Reads and verifies a manifest or a configuration.
@@ -36,8 +36,8 @@ record Blob(String name, long sizeBytes, Optional<String> digest, Opener content
     }
   }
 
-  static void verify(String name, Optional<String> wanted, String actual) {
-    if (wanted.isPresent() && !wanted.get().equals(actual)) {
+  static void verify(String name, Optional<String> expectedDigest, String actual) {
+    if (expectedDigest.isPresent() && !expectedDigest.get().equals(actual)) {
       throw ImageErrors.damaged(ImageErrors.quoted(name) + " does not match its digest");
     }
   }

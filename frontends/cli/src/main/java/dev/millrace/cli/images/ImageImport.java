@@ -145,7 +145,7 @@ public final class ImageImport {
       // house: skopeo writes the registry's files there, and no stored bytes
       Path work = Files.createTempDirectory(temporary, ".millrace-");
       try {
-        return naming(
+        return withSourceInErrors(
             reference.toString(),
             () -> flatten(new Skopeo(reference, login, work, session).pull(platform), sink));
       } finally {
@@ -159,14 +159,14 @@ public final class ImageImport {
   /// Reads an image from an archive or a folder, and writes it to `sink`.
   ///
   /// @param source the path as the user typed it
-  /// @param wanted the name or ID of the image, if the source holds several
-  public ImageInfo read(String source, Path path, Optional<String> wanted, OutputStream sink)
+  /// @param imageName the name or ID of the image, if the source holds several
+  public ImageInfo read(String source, Path path, Optional<String> imageName, OutputStream sink)
       throws IOException {
-    return naming(
+    return withSourceInErrors(
         source,
         () -> {
           if (Files.isDirectory(path)) {
-            return flatten(ImageFiles.inFolder(path), wanted, sink);
+            return flatten(ImageFiles.inFolder(path), imageName, sink);
           }
           if (isSif(path)) {
             throw ImageErrors.sif();
@@ -174,7 +174,7 @@ public final class ImageImport {
           Optional<ImageConfig> stored = ImageConfig.inArchive(Files.newInputStream(path));
           return stored.isPresent()
               ? copyStored(path, stored.get(), sink)
-              : readArchive(path, wanted, sink);
+              : readArchive(path, imageName, sink);
         });
   }
 
@@ -190,19 +190,19 @@ public final class ImageImport {
     return config.info(List.of(), List.of());
   }
 
-  private ImageInfo readArchive(Path path, Optional<String> wanted, OutputStream sink)
+  private ImageInfo readArchive(Path path, Optional<String> imageName, OutputStream sink)
       throws IOException {
     try (InputStream head = Files.newInputStream(path);
         FileChannel file = FileChannel.open(path)) {
       if (Compression.of(head) == Compression.NONE) {
-        return flatten(ImageFiles.inArchive(file::read, file.size()), wanted, sink);
+        return flatten(ImageFiles.inArchive(file::read, file.size()), imageName, sink);
       }
     }
     // Decompress into a temporary file, because random access is needed: the manifest usually comes
     // last, and the layers must be read in the order that it gives.
     try (var plain = EncryptedTempFile.create(EncryptedTempFile.systemFolder())) {
       decompress(path, plain.output());
-      return flatten(ImageFiles.inArchive(plain::read, plain.sizeBytes()), wanted, sink);
+      return flatten(ImageFiles.inArchive(plain::read, plain.sizeBytes()), imageName, sink);
     }
   }
 
@@ -231,9 +231,9 @@ public final class ImageImport {
     }
   }
 
-  private ImageInfo flatten(ImageFiles files, Optional<String> wanted, OutputStream sink)
+  private ImageInfo flatten(ImageFiles files, Optional<String> imageName, OutputStream sink)
       throws IOException {
-    return flatten(new ImageIndex(files, platform, wanted).choose(), sink);
+    return flatten(new ImageIndex(files, platform, imageName).choose(), sink);
   }
 
   private ImageInfo flatten(Image image, OutputStream sink) {
@@ -251,7 +251,7 @@ public final class ImageImport {
   }
 
   /// Prefixes each refusal with the image's name.
-  private static ImageInfo naming(String source, Work work) throws IOException {
+  private static ImageInfo withSourceInErrors(String source, Work work) throws IOException {
     try {
       return work.run();
     } catch (MillraceException e) {

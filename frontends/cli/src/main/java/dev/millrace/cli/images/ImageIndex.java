@@ -29,7 +29,7 @@ final class ImageIndex {
 
   private final ImageFiles files;
   private final String platform;
-  private final Optional<String> wanted;
+  private final Optional<String> requestedImage;
   private final Set<String> allNames = new LinkedHashSet<>();
   private final Set<String> otherPlatforms = new LinkedHashSet<>();
 
@@ -37,14 +37,14 @@ final class ImageIndex {
   private final Map<String, ImageInfo> suitable = new LinkedHashMap<>();
 
   private Optional<Image> first = Optional.empty();
-  private int manifests;
+  private int manifestCount;
 
   /// @param platform such as `linux/amd64`
-  /// @param wanted the name or ID of the image to choose, as given with `--image`
-  ImageIndex(ImageFiles files, String platform, Optional<String> wanted) {
+  /// @param requestedImage the name or ID of the image to choose, as given with `--image`
+  ImageIndex(ImageFiles files, String platform, Optional<String> requestedImage) {
     this.files = files;
     this.platform = platform;
-    this.wanted = wanted;
+    this.requestedImage = requestedImage;
   }
 
   Image choose() throws IOException {
@@ -61,7 +61,7 @@ final class ImageIndex {
         readOci(entry, names, List.of());
       }
     }
-    if (manifests == 0) {
+    if (manifestCount == 0) {
       readDockerSave();
     }
     if (suitable.size() == 1) {
@@ -70,12 +70,12 @@ final class ImageIndex {
     }
     if (suitable.size() > 1) {
       throw MillraceException.invalid(
-          "it holds several images (%s): choose one with --image".formatted(listed(allNames)));
+          "it holds several images (%s): choose one with --image".formatted(formatList(allNames)));
     }
-    if (wanted.isPresent() && !allNames.isEmpty()) {
+    if (requestedImage.isPresent() && !allNames.isEmpty()) {
       throw MillraceException.invalid(
           "it has no image %s for %s: choose one of %s with --image"
-              .formatted(ImageErrors.quoted(wanted.get()), platform, listed(allNames)));
+              .formatted(ImageErrors.quoted(requestedImage.get()), platform, formatList(allNames)));
     }
     if (!otherPlatforms.isEmpty()) {
       throw wrongPlatform(otherPlatforms, platform);
@@ -198,7 +198,7 @@ final class ImageIndex {
       return;
     }
     allNames.add(names.isEmpty() ? info.id() : names.getFirst());
-    if (wanted.isPresent() && !isWanted(wanted.get(), names, info)) {
+    if (requestedImage.isPresent() && !isWanted(requestedImage.get(), names, info)) {
       return;
     }
     if (first.isEmpty()) {
@@ -214,7 +214,7 @@ final class ImageIndex {
   }
 
   private void countManifest() {
-    if (++manifests > MAX_MANIFESTS) {
+    if (++manifestCount > MAX_MANIFESTS) {
       throw ImageErrors.tooLarge("more than " + MAX_MANIFESTS + " manifests");
     }
   }
@@ -258,10 +258,10 @@ final class ImageIndex {
   static MillraceException wrongPlatform(Collection<String> found, String platform) {
     return MillraceException.invalid(
         "the image is for %1$s, not for %2$s: use an image for %2$s or, if you have workers for the image's platform, specify it with --platform"
-            .formatted(listed(found), platform));
+            .formatted(formatList(found), platform));
   }
 
-  private static String listed(Collection<String> words) {
+  private static String formatList(Collection<String> words) {
     return words.stream()
             .limit(MAX_LISTED)
             .map(ImageErrors::quoted)

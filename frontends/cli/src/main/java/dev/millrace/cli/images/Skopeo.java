@@ -35,21 +35,21 @@ final class Skopeo {
   private static final int SHOWN_CHARS = 600;
 
   private final ImageReference reference;
-  private final Path work;
+  private final Path workFolder;
   private final Session session;
   private final Path program;
   private final List<String> options = new ArrayList<>();
 
-  /// @param work a private, empty folder, which the caller removes after reading the image
-  Skopeo(ImageReference reference, Optional<Login> login, Path work, Session session)
+  /// @param workFolder a private, empty folder, which the caller removes after reading the image
+  Skopeo(ImageReference reference, Optional<Login> login, Path workFolder, Session session)
       throws IOException {
     this.reference = reference;
-    this.work = work;
+    this.workFolder = workFolder;
     this.session = session;
     this.program = find(reference, session);
     if (login.isPresent()) {
       // Pass the password in a file, because other users could read it in the process's arguments.
-      Path file = work.resolve("auth.json");
+      Path file = workFolder.resolve("auth.json");
       byte[] secret = (login.get().user() + ":" + login.get().password()).getBytes(UTF_8);
       Files.writeString(
           file,
@@ -82,12 +82,12 @@ final class Skopeo {
     byte[] raw = inspect(source);
     JsonValue manifest = JsonValue.parse(raw);
     List<String> digests = new ArrayList<>(reference.digest().stream().toList());
-    List<String> copy = new ArrayList<>(List.of("copy", "--quiet", "--remove-signatures"));
+    List<String> copyArguments = new ArrayList<>(List.of("copy", "--quiet", "--remove-signatures"));
     boolean legacy = manifest.get("schemaVersion").number() == 1;
     if (legacy) {
       // A schema 1 manifest has no configuration, and its digest leaves out the embedded signature,
       // so have skopeo convert it.
-      copy.add("--format=v2s2");
+      copyArguments.add("--format=v2s2");
     } else {
       digests.add(Blob.digestOf(raw));
       if (!manifest.get("manifests").isMissing()) {
@@ -105,13 +105,13 @@ final class Skopeo {
     if (!legacy) {
       requirePlatform(ImageConfig.parse(inspect(source, "--config")), platform);
     }
-    Path folder = work.resolve("image");
-    options.forEach(option -> copy.add("--src-" + option));
-    copy.addAll(List.of(ImageReference.SCHEME + source, "dir:" + folder));
+    Path folder = workFolder.resolve("image");
+    options.forEach(option -> copyArguments.add("--src-" + option));
+    copyArguments.addAll(List.of(ImageReference.SCHEME + source, "dir:" + folder));
     long totalBytes = legacy ? -1 : sizes.stream().mapToLong(Long::longValue).sum();
     try (Progress progress = session.progress("pull", false)) {
       run(
-          copy,
+          copyArguments,
           () -> {
             long bytes = sizeBytes(folder);
             Flattener.checkSizes(List.of(bytes));
@@ -160,7 +160,7 @@ final class Skopeo {
     options.forEach(option -> arguments.add("--" + option));
     arguments.add(ImageReference.SCHEME + source);
     run(arguments, () -> {});
-    byte[] bytes = ImageFiles.inFolder(work).require("output").read();
+    byte[] bytes = ImageFiles.inFolder(workFolder).require("output").read();
     // `skopeo inspect` doesn't verify a manifest that it fetched by digest.
     if (flags.length == 0 && JsonValue.parse(bytes).get("schemaVersion").number() != 1) {
       Blob.verify("manifest", ImageReference.parse(source).digest(), Blob.digestOf(bytes));
@@ -178,11 +178,11 @@ final class Skopeo {
 
   /// Runs skopeo, and saves its standard output in the file `output`.
   private void run(List<String> arguments, Runnable whileWaiting) throws IOException {
-    Path errors = work.resolve("errors");
+    Path errors = workFolder.resolve("errors");
     Process process =
         new ProcessBuilder(
                 Stream.concat(Stream.of(program.toString()), arguments.stream()).toList())
-            .redirectOutput(work.resolve("output").toFile())
+            .redirectOutput(workFolder.resolve("output").toFile())
             .redirectError(errors.toFile())
             .start();
     try {

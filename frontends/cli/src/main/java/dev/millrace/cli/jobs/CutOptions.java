@@ -53,11 +53,11 @@ final class CutOptions {
   /// @param option the option that makes each task read one whole file
   private static Cut whole(Arguments arguments, String option) {
     for (String other : ALL) {
-      boolean joinsAnswers =
+      boolean mergesOutputHeaders =
           (other.equals(KEEP_HEADER) || other.equals(HEADER_PREFIX))
               && !option.equals(RunArguments.EACH);
       if (arguments.flag(other)
-          && !joinsAnswers
+          && !mergesOutputHeaders
           && !(other.equals(SPLIT) && arguments.value(SPLIT).orElseThrow().equals("whole"))) {
         throw new UsageException(
             other + ": inputs are not split when you use " + option + ": use only one of them");
@@ -78,19 +78,21 @@ final class CutOptions {
         return whole(arguments, option);
       }
     }
-    List<String> rules = Stream.of(START, END, LINES).filter(arguments::flag).toList();
-    Cut.Unit unit = unit(arguments.value(SPLIT).orElse(rules.isEmpty() ? "auto" : "records"));
-    if (unit == Cut.Unit.RECORDS && rules.isEmpty()) {
+    List<String> recordOptions = Stream.of(START, END, LINES).filter(arguments::flag).toList();
+    Cut.Unit unit =
+        unit(arguments.value(SPLIT).orElse(recordOptions.isEmpty() ? "auto" : "records"));
+    if (unit == Cut.Unit.RECORDS && recordOptions.isEmpty()) {
       throw new UsageException(
           "--split records: add --record-end TEXT, --record-start TEXT or --record-lines N");
     }
-    if (unit != Cut.Unit.RECORDS && !rules.isEmpty()) {
+    if (unit != Cut.Unit.RECORDS && !recordOptions.isEmpty()) {
       throw new UsageException(
-          rules.getFirst() + " works only with --split records: use only one of them");
+          recordOptions.getFirst() + " works only with --split records: use only one of them");
     }
-    if (rules.size() > 1) {
+    if (recordOptions.size() > 1) {
       throw new UsageException(
-          String.join(" and ", rules) + " each define what a record is: use only one of them");
+          String.join(" and ", recordOptions)
+              + " each define what a record is: use only one of them");
     }
     Cut cut =
         new Cut(
@@ -99,7 +101,7 @@ final class CutOptions {
             arguments.value(END).orElse(""),
             arguments.value(START).orElse(""),
             arguments.integer(LINES).orElse(0));
-    if (rules.contains(LINES) && cut.recordLines() < 1) {
+    if (recordOptions.contains(LINES) && cut.recordLines() < 1) {
       throw new UsageException(LINES + " '" + cut.recordLines() + "': use 1 or more");
     }
     if (arguments.flag(KEEP_HEADER)

@@ -28,7 +28,7 @@ import java.util.stream.Stream;
 final class EachBatches {
   /// The limit on the total length of a batch's input or output names: half of what a job allows
   /// for either.
-  private static final long NAME_BYTES = 4 * ByteUnits.MIB;
+  private static final long MAX_NAME_BYTES = 4 * ByteUnits.MIB;
 
   private record Input(ObjectRef ref, String label) {}
 
@@ -37,18 +37,18 @@ final class EachBatches {
   /// Returns requests that together contain each input exactly once, pinned to its current version.
   ///
   /// @throws UsageException if an output would overwrite another output or an input
-  static List<JobRequest> of(JobRequest whole, Files files) {
-    List<Input> inputs = inputs(whole, files);
-    checkOutputs(whole, inputs);
-    CompanionRule companions = whole.program().settings().companions();
-    int folderBytes = whole.outputKey().orElseThrow().utf8().length;
+  static List<JobRequest> of(JobRequest fullRequest, Files files) {
+    List<Input> inputs = inputs(fullRequest, files);
+    checkOutputs(fullRequest, inputs);
+    CompanionRule companions = fullRequest.program().settings().companions();
+    int folderBytes = fullRequest.outputKey().orElseThrow().utf8().length;
     List<JobRequest> batches = new ArrayList<>();
     List<Input> batch = new ArrayList<>();
     long nameBytes = 0;
     int groups = 0;
     for (List<Input> group : groups(inputs, companions)) {
-      if (groups == PublishFiles.FILES / companions.groupSize() || nameBytes >= NAME_BYTES) {
-        batches.add(request(whole, batch));
+      if (groups == PublishFiles.FILES / companions.groupSize() || nameBytes >= MAX_NAME_BYTES) {
+        batches.add(request(fullRequest, batch));
         batch.clear();
         nameBytes = 0;
         groups = 0;
@@ -59,7 +59,7 @@ final class EachBatches {
       long bytes = Math.max(folderBytes, main.ref().key().utf8().length);
       nameBytes += (bytes + main.label().getBytes(UTF_8).length) * companions.groupSize();
     }
-    batches.add(request(whole, batch));
+    batches.add(request(fullRequest, batch));
     return batches;
   }
 
@@ -78,12 +78,12 @@ final class EachBatches {
         .toList();
   }
 
-  private static List<Input> inputs(JobRequest whole, Files files) {
+  private static List<Input> inputs(JobRequest fullRequest, Files files) {
     List<Input> inputs = new ArrayList<>();
-    for (int i = 0; i < whole.inputs().size(); i++) {
-      inputs.add(new Input(whole.inputs().get(i), whole.labels().get(i)));
+    for (int i = 0; i < fullRequest.inputs().size(); i++) {
+      inputs.add(new Input(fullRequest.inputs().get(i), fullRequest.labels().get(i)));
     }
-    for (PrefixInput prefix : whole.prefixes()) {
+    for (PrefixInput prefix : fullRequest.prefixes()) {
       StoredListing listing = StoredListing.all(files, prefix.bucket(), prefix.prefix());
       while (listing.hasNext()) {
         var file = listing.next().listed().orElseThrow();
@@ -99,16 +99,16 @@ final class EachBatches {
 
   /// Rejects outputs that collide with an input or with each other. The node checks this too, but
   /// only within one job.
-  private static void checkOutputs(JobRequest whole, List<Input> inputs) {
+  private static void checkOutputs(JobRequest fullRequest, List<Input> inputs) {
     Set<String> read =
         inputs.stream()
-            .filter(input -> input.ref().bucket().equals(whole.outputBucket().orElseThrow()))
+            .filter(input -> input.ref().bucket().equals(fullRequest.outputBucket().orElseThrow()))
             .map(input -> input.ref().key().value())
             .collect(Collectors.toSet());
     Set<String> written = new HashSet<>();
     for (Input input : inputs) {
-      String output = EachNames.output(whole.program(), input.label());
-      if (read.contains(whole.outputKey().orElseThrow().value() + output)) {
+      String output = EachNames.output(fullRequest.program(), input.label());
+      if (read.contains(fullRequest.outputKey().orElseThrow().value() + output)) {
         throw refusal(
             output,
             "the output would also be read as an input: choose an output outside the inputs");
@@ -125,15 +125,15 @@ final class EachBatches {
     return ValueParser.invalidValue("output", output, "" + why);
   }
 
-  private static JobRequest request(JobRequest whole, List<Input> batch) {
+  private static JobRequest request(JobRequest fullRequest, List<Input> batch) {
     return new JobRequest(
-        whole.program(),
+        fullRequest.program(),
         batch.stream().map(Input::ref).toList(),
         batch.stream().map(Input::label).toList(),
-        whole.outputBucket(),
-        whole.outputKey(),
-        whole.options(),
-        whole.reuse(),
+        fullRequest.outputBucket(),
+        fullRequest.outputKey(),
+        fullRequest.options(),
+        fullRequest.reuse(),
         List.of());
   }
 }

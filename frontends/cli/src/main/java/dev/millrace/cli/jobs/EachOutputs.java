@@ -47,29 +47,29 @@ import java.util.stream.Collectors;
 final class EachOutputs implements RunOutput {
   private final Path folder;
   private final KeyFolder target;
-  private final ObjectName stored;
+  private final ObjectName storedPrefix;
   private final InputNames inputs;
 
   /// Maps each output to the name of its input.
   private final Map<String, String> outputs;
 
-  private final boolean files;
+  private final boolean outputsAreFolders;
   private final boolean prune;
   private boolean someFailed;
 
   private EachOutputs(
       Path folder,
-      ObjectName stored,
+      ObjectName storedPrefix,
       InputNames inputs,
       Map<String, String> outputs,
-      boolean files,
+      boolean outputsAreFolders,
       boolean prune) {
     this.folder = folder;
     this.target = new KeyFolder(folder);
-    this.stored = stored;
+    this.storedPrefix = storedPrefix;
     this.inputs = inputs;
     this.outputs = outputs;
-    this.files = files;
+    this.outputsAreFolders = outputsAreFolders;
     this.prune = prune;
   }
 
@@ -84,11 +84,11 @@ final class EachOutputs implements RunOutput {
 
   /// Creates the folder, after checking that no output would also be an input.
   ///
-  /// @param files whether the program's result for each input is a set of files
+  /// @param outputsAreFolders whether the program's result for each input is a set of files
   static EachOutputs open(
       Path folder,
       Program program,
-      boolean files,
+      boolean outputsAreFolders,
       boolean prune,
       RunInputs inputs,
       Session session) {
@@ -101,13 +101,13 @@ final class EachOutputs implements RunOutput {
     String job =
         String.join("\0", program.toString(), absolute.toString(), session.home().toString());
     String id = "each-" + Text.hex(Digests.sha256().digest(job.getBytes(UTF_8)));
-    ObjectName stored = new ObjectName(BucketName.INPUTS, id + "/");
-    return new EachOutputs(folder, stored, names, outputs, files, prune);
+    ObjectName storedPrefix = new ObjectName(BucketName.INPUTS, id + "/");
+    return new EachOutputs(folder, storedPrefix, names, outputs, outputsAreFolders, prune);
   }
 
   @Override
   public Optional<ObjectName> published() {
-    return Optional.of(stored);
+    return Optional.of(storedPrefix);
   }
 
   @Override
@@ -136,7 +136,7 @@ final class EachOutputs implements RunOutput {
   ///   prepends
   private void download(String prefix, Session session) {
     Map<Written, Listed> current = current(prefix, session);
-    WrittenFiles written = new WrittenFiles(LocalInputs.real(folder), session);
+    WrittenFiles written = new WrittenFiles(LocalInputs.realPath(folder), session);
     current.keySet().forEach(written::add);
     removeOutdated(written, current.keySet());
     handleOrphans(written, session);
@@ -146,8 +146,8 @@ final class EachOutputs implements RunOutput {
     try (TransferReport report = TransferReport.ofFailures(session);
         Parallel parallel = new Parallel(session.stop())) {
       current.forEach((file, listed) -> {
-        if (!isThere(names, file.path(), listed, session)) {
-          download.start(stored.bucket(), listed, file.path(), parallel, report);
+        if (!isUpToDate(names, file.path(), listed, session)) {
+          download.start(storedPrefix.bucket(), listed, file.path(), parallel, report);
         }
       });
       parallel.finish();
@@ -157,11 +157,11 @@ final class EachOutputs implements RunOutput {
   /// Returns the stored output files of the current inputs, in key order.
   private Map<Written, Listed> current(String prefix, Session session) {
     Map<Written, Listed> current = new LinkedHashMap<>();
-    StoredListing listing = StoredListing.all(session.files(), stored.bucket(), prefix);
+    StoredListing listing = StoredListing.all(session.files(), storedPrefix.bucket(), prefix);
     while (listing.hasNext()) {
       Listed listed = listing.next().listed().orElseThrow();
       String path = listed.key().value().substring(prefix.length());
-      EachNames.outputOf(path, outputs.keySet(), files)
+      EachNames.outputOf(path, outputs.keySet(), outputsAreFolders)
           .map(output ->
               new Written(path, listed.etag(), output, Objects.requireNonNull(outputs.get(output))))
           .ifPresent(file -> current.put(file, listed));
@@ -179,15 +179,15 @@ final class EachOutputs implements RunOutput {
   }
 
   private void handleOrphans(WrittenFiles written, Session session) {
-    Set<String> named = new HashSet<>();
+    Set<String> orphanedOutputs = new HashSet<>();
     for (Written file :
         removable(written, it -> !outputs.containsKey(it.output()) && inputs.lacks(it.input()))) {
       if (!prune || written.remove(file)) {
-        named.add(file.output());
+        orphanedOutputs.add(file.output());
       }
     }
-    if (!named.isEmpty()) {
-      session.printNotice(EachNames.orphanNote(named, prune));
+    if (!orphanedOutputs.isEmpty()) {
+      session.printNotice(EachNames.orphanNote(orphanedOutputs, prune));
     }
   }
 
@@ -195,10 +195,10 @@ final class EachOutputs implements RunOutput {
   /// this command is kept.
   private List<Written> removable(WrittenFiles written, Predicate<Written> selected) {
     return written.existing(
-        selected.and(file -> !inputs.has(PathNames.slashed(written.place(file)))));
+        selected.and(file -> !inputs.has(PathNames.slashed(written.pathOf(file)))));
   }
 
-  private boolean isThere(LocalNames names, String path, Listed listed, Session session) {
+  private boolean isUpToDate(LocalNames names, String path, Listed listed, Session session) {
     if (names.conflict(path).isPresent()) {
       return false; // The download reports it.
     }

@@ -46,7 +46,7 @@ public final class ExecutableOptions {
   private static final String KEY_SEPARATOR = "--key-separator";
   private static final String KEEP_BRACES = "--keep-braces";
 
-  private static final List<String> REST =
+  private static final List<String> OTHER_EXEC_OPTIONS =
       List.of(
           "--reduce",
           BY_KEY,
@@ -67,7 +67,7 @@ public final class ExecutableOptions {
           "--time",
           "--unsandboxed");
 
-  private static final int MILLI = 1000;
+  private static final int MILLICORES_PER_CORE = 1000;
 
   private final Arguments arguments;
 
@@ -164,7 +164,7 @@ public final class ExecutableOptions {
     return PageText.of(syntax.page(), Syntax.common());
   }
 
-  boolean given() {
+  boolean hasCommand() {
     return arguments.value(EXEC).isPresent();
   }
 
@@ -173,7 +173,8 @@ public final class ExecutableOptions {
   void refuseWithoutCommand(List<String> shared) {
     String message = "option '%s' works only with --exec: add --exec or remove the option";
     arguments.refuse(CutOptions.ALL, message);
-    arguments.refuse(REST.stream().filter(option -> !shared.contains(option)).toList(), message);
+    arguments.refuse(
+        OTHER_EXEC_OPTIONS.stream().filter(option -> !shared.contains(option)).toList(), message);
   }
 
   /// Whether the result is a set of files (`--files`).
@@ -236,11 +237,11 @@ public final class ExecutableOptions {
         .withKeepBraces(arguments.flag(KEEP_BRACES))
         .withHeaderPrefix(arguments.value(CutOptions.HEADER_PREFIX).orElse(""))
         .withAsFile(arguments.flag(AS_FILE))
-        .withFiles(arguments.values(WITH).stream().map(ExecutableOptions::with).toList())
+        .withFiles(arguments.values(WITH).stream().map(ExecutableOptions::parseWithOption).toList())
         .withKeepHeader(arguments.flag(CutOptions.KEEP_HEADER));
   }
 
-  private static WithFiles with(String word) {
+  private static WithFiles parseWithOption(String word) {
     if (!word.startsWith(ObjectName.SCHEME)) {
       throw ValueParser.invalidValue(
           WITH, word, "expected an mr:// name: upload the file first, or send it with --ship");
@@ -249,23 +250,23 @@ public final class ExecutableOptions {
     return new WithFiles(name.bucket(), name.path());
   }
 
-  /// Reads the job's options, taking any limit that isn't given from `usual`.
-  JobOptions options(TaskLimits usual) {
+  /// Reads the job's options, taking any limit that isn't given from `defaults`.
+  JobOptions options(TaskLimits defaults) {
     TaskLimits limits =
         UsageException.parsing(() ->
             new TaskLimits(
-                arguments.sizeBytes("--memory").orElse(usual.memoryBytes()),
-                arguments.integer("--processes").orElse(usual.processes()),
+                arguments.sizeBytes("--memory").orElse(defaults.memoryBytes()),
+                arguments.integer("--processes").orElse(defaults.processes()),
                 arguments
                     .decimal("--cores")
-                    .map(cores -> (int) Math.round(cores * MILLI))
-                    .orElse(usual.milliCores()),
-                arguments.sizeBytes("--scratch").orElse(usual.scratchBytes()),
-                arguments.sizeBytes(MAX_OUTPUT).orElse(usual.outputBytes()),
+                    .map(cores -> (int) Math.round(cores * MILLICORES_PER_CORE))
+                    .orElse(defaults.milliCores()),
+                arguments.sizeBytes("--scratch").orElse(defaults.scratchBytes()),
+                arguments.sizeBytes(MAX_OUTPUT).orElse(defaults.outputBytes()),
                 arguments
                     .duration("--time", "90s, 10min or 2h")
                     .map(Duration::toMillis)
-                    .orElse(usual.timeMillis())));
+                    .orElse(defaults.timeMillis())));
     return new JobOptions(limits, arguments.flag("--unsandboxed"), Priority.NORMAL);
   }
 

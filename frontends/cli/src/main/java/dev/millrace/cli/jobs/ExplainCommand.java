@@ -27,36 +27,37 @@ public final class ExplainCommand implements Command {
     JobResultFile resultFile = JobResultFile.find(arguments, session);
     if (session.json()) {
       Explanation all = resultFile.explain(session, Integer.MAX_VALUE);
-      session.printJson(ProvenanceViews.shape(resultFile.version(), all, image(all, session)));
+      session.printJson(ProvenanceViews.toJson(resultFile.version(), all, image(all, session)));
       return;
     }
-    Explanation from = resultFile.explain(session, Explanation.SHOWN_INPUTS);
+    Explanation explanation = resultFile.explain(session, Explanation.SHOWN_INPUTS);
     session.field("object", resultFile.version().bucket() + "/" + resultFile.version().key());
     session.field("version", resultFile.version().id().toString());
-    ProvenanceViews.lines(from).forEach(session::field);
-    image(from, session)
+    ProvenanceViews.lines(explanation).forEach(session::field);
+    image(explanation, session)
         .ifPresent(image -> {
           image.references().forEach(reference -> session.field("image", reference));
           image.digests().forEach(digest -> session.field("manifest", digest));
           session.field("image id", image.id());
         });
     ZoneId zone = session.zone();
-    JobInfo computed = from.computed();
+    JobInfo computed = explanation.computed();
     session.field("computed", ProvenanceViews.times(computed, zone));
-    if (!computed.id().equals(from.job().id())) {
-      session.field("given", Printable.time(from.job().endedMillis(), zone));
+    if (!computed.id().equals(explanation.job().id())) {
+      session.field("given", Printable.time(explanation.job().endedMillis(), zone));
     }
-    for (Explanation.Ancestor ancestor : from.ancestors()) {
+    for (Explanation.Ancestor ancestor : explanation.ancestors()) {
       session.field(
           "from",
           "job " + ancestor.job() + (ancestor.whole() ? ", all of it" : ", unchanged inputs"));
     }
-    ProvenanceViews.inputs(from, session::field);
+    ProvenanceViews.inputs(explanation, session::field);
   }
 
   /// The container image in which the result was computed, if that version is still stored.
-  private static Optional<ImageInfo> image(Explanation from, Session session) {
-    return from.computed()
+  private static Optional<ImageInfo> image(Explanation explanation, Session session) {
+    return explanation
+        .computed()
         .spec()
         .program()
         .settings()

@@ -107,13 +107,13 @@ public final class InputsCommand implements Command {
                 it instanceof Program.Executable command
                     ? command.shipped().stream()
                     : Stream.empty())
-            .map(file -> group(file.content().key()))
+            .map(file -> topFolder(file.content().key()))
             .collect(toSet());
-    return shipped.stream().filter(copy -> !used.contains(group(copy.listed().key())));
+    return shipped.stream().filter(copy -> !used.contains(topFolder(copy.listed().key())));
   }
 
   /// Returns the first path segment of a key, without the account ID that a gateway prepends.
-  private static String group(ObjectKey key) {
+  private static String topFolder(ObjectKey key) {
     return key.value().replaceAll("(?s)^\\w+:|/.*", "");
   }
 
@@ -152,7 +152,7 @@ public final class InputsCommand implements Command {
         parallel.start(
             0,
             () -> {
-              if (destroyed(files, copy)) {
+              if (tryDestroy(files, copy)) {
                 count.incrementAndGet();
                 bytes.addAndGet(copy.listed().sizeBytes());
               }
@@ -169,7 +169,7 @@ public final class InputsCommand implements Command {
   }
 
   // Destroys a copy. Returns false if another command has already removed it.
-  private static boolean destroyed(Files files, Copy copy) {
+  private static boolean tryDestroy(Files files, Copy copy) {
     return Failures.tolerating(
         Set.of(ErrorCode.NO_SUCH_KEY, ErrorCode.NO_SUCH_VERSION),
         () -> files.destroy(copy.listed().in(copy.bucket())));

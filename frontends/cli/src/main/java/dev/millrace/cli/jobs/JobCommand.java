@@ -52,7 +52,7 @@ public final class JobCommand implements Command {
     }
     Optional<JobHistory> history =
         arguments.flag("--pieces")
-            ? Optional.of(JobHistory.whole(from -> jobs.pieces(id, from)))
+            ? Optional.of(JobHistory.whole(explanation -> jobs.pieces(id, explanation)))
             : Optional.empty();
     if (session.json()) {
       Map<String, @Nullable Object> fields =
@@ -61,7 +61,7 @@ public final class JobCommand implements Command {
       fields.putAll(WorkJsonViews.resources(jobs.usage(id), running(progress, session)));
       session.printJson(fields);
     } else {
-      text(progress, jobs.explain(id, Explanation.SHOWN_INPUTS), session);
+      printDetails(progress, jobs.explain(id, Explanation.SHOWN_INPUTS), session);
       JobInfo job = progress.job();
       history.ifPresent(whole -> attempts(whole, job, session));
     }
@@ -88,7 +88,8 @@ public final class JobCommand implements Command {
     }
   }
 
-  private static void tables(JobProgress progress, Optional<JobSpread> spread, Session session) {
+  private static void printWorkerTables(
+      JobProgress progress, Optional<JobSpread> spread, Session session) {
     if (spread.isPresent()) {
       session.line("");
       WorkText.nodes(spread.get().nodes()).print(session.out());
@@ -114,7 +115,7 @@ public final class JobCommand implements Command {
     }
   }
 
-  private static void text(JobProgress progress, Explanation from, Session session) {
+  private static void printDetails(JobProgress progress, Explanation explanation, Session session) {
     JobInfo job = progress.job();
     session.field("job", job.id().toString());
     session.field("program", job.spec().program().displayName());
@@ -145,8 +146,9 @@ public final class JobCommand implements Command {
       progress.stall().ifPresent(stall -> session.field("stall", stall));
     }
     progress.spread().flatMap(JobSpread::waiting).ifPresent(why -> session.field("waiting", why));
-    Optional<JobSpread> begun = progress.spread().filter(spread -> !spread.nodes().isEmpty());
-    begun.ifPresent(spread -> session.field("workers", WorkText.summary(spread)));
+    Optional<JobSpread> spreadWithWorkers =
+        progress.spread().filter(spread -> !spread.nodes().isEmpty());
+    spreadWithWorkers.ifPresent(spread -> session.field("workers", WorkText.summary(spread)));
     progress
         .spread()
         .flatMap(JobSpread::restriction)
@@ -157,13 +159,13 @@ public final class JobCommand implements Command {
     if (!progress.notLimited().isEmpty()) {
       session.field("limits", JobText.notLimited(progress) + " not limited: see 'millrace doctor'");
     }
-    ProvenanceViews.inputs(from, session::field);
+    ProvenanceViews.inputs(explanation, session::field);
     job.reusedFrom().ifPresent(origin -> session.field("reused", "from " + origin));
     String output = job.spec().outputBucket() + "/" + job.spec().outputKey();
     session.field("output", job.files().map(files -> files(output, files)).orElse(output));
     job.failure().ifPresent(failure -> session.field("failure", failure));
-    tables(progress, begun, session);
-    job.failures().forEach(failure -> card(session, failure));
+    printWorkerTables(progress, spreadWithWorkers, session);
+    job.failures().forEach(failure -> printFailure(session, failure));
   }
 
   private static String files(String prefix, JobFiles files) {
@@ -172,7 +174,7 @@ public final class JobCommand implements Command {
             prefix, Printable.count(files.count(), "file"), ByteUnits.format(files.sizeBytes()));
   }
 
-  private static void card(Session session, TaskFailure failure) {
+  private static void printFailure(Session session, TaskFailure failure) {
     session.line("");
     session.field(
         "task",

@@ -31,16 +31,16 @@ record JobResultFile(ObjectInfo version, JobId job) {
   /// Returns the job and the inputs that produced this result.
   ///
   /// @throws MillraceException NO_SUCH_JOB if the job's record was deleted
-  Explanation explain(Session session, int mostInputs) {
+  Explanation explain(Session session, int maxInputs) {
     try {
-      return ResultProvenance.explain(session.jobs(), version, mostInputs);
+      return ResultProvenance.explain(session.jobs(), version, maxInputs);
     } catch (MillraceException e) {
-      throw e.code() == ErrorCode.NO_SUCH_JOB ? forgotten(e) : e;
+      throw e.code() == ErrorCode.NO_SUCH_JOB ? missingRecordError(e) : e;
     }
   }
 
   /// Returns the error for a missing job record, with the result's name in the message.
-  MillraceException forgotten(MillraceException cause) {
+  MillraceException missingRecordError(MillraceException cause) {
     return new MillraceException(
         ErrorCode.NO_SUCH_JOB,
         "%s: the record of job %s, which produced it, was deleted or belongs to another user: run that job again"

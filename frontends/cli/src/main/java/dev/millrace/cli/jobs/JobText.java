@@ -53,7 +53,7 @@ public final class JobText {
   /// Returns the details for the progress line of a cluster job, most important first.
   ///
   /// @param spread how the job is distributed over the workers
-  static List<String> facts(JobProgress progress, JobSpread spread) {
+  static List<String> progressDetails(JobProgress progress, JobSpread spread) {
     List<String> facts = new ArrayList<>();
     spread.waiting().ifPresent(why -> facts.add("waiting: " + why));
     progress.stall().ifPresent(facts::add);

@@ -20,14 +20,14 @@ final class JobWatch implements AutoCloseable {
   private static final Duration POLL = Duration.ofMillis(250);
 
   /// The poll timeout while the job doesn't change. Any change ends a poll early.
-  private static final Duration QUIET_POLL = Duration.ofSeconds(2);
+  private static final Duration IDLE_POLL_TIMEOUT = Duration.ofSeconds(2);
 
   private final Jobs jobs;
   private final JobId id;
   private final Progress progress;
   private final Session session;
   private final Thread thread;
-  private boolean toldOfWait;
+  private boolean waitReported;
   private volatile boolean closed;
 
   @GuardedBy("this")
@@ -62,14 +62,14 @@ final class JobWatch implements AutoCloseable {
 
   private void watch() {
     try {
-      JobProgress now = jobs.progress(id);
-      show(now);
+      JobProgress latest = jobs.progress(id);
+      show(latest);
       Duration timeout = POLL;
-      while (!closed && !now.job().state().ended()) {
-        long revision = now.revision();
-        now = jobs.await(id, revision, timeout);
-        timeout = now.revision() == revision ? QUIET_POLL : POLL;
-        show(now);
+      while (!closed && !latest.job().state().ended()) {
+        long revision = latest.revision();
+        latest = jobs.await(id, revision, timeout);
+        timeout = latest.revision() == revision ? IDLE_POLL_TIMEOUT : POLL;
+        show(latest);
       }
     } catch (MillraceException e) {
       // The code that receives the job's result gets the same failure and reports it.
@@ -77,24 +77,25 @@ final class JobWatch implements AutoCloseable {
     }
   }
 
-  private synchronized void show(JobProgress now) {
+  private synchronized void show(JobProgress latest) {
     if (hidden) {
       return;
     }
-    progress.remaining(now.remaining().map(Remaining::millis));
-    progress.facts(now.spread().map(spread -> JobText.facts(now, spread)).orElse(List.of()));
-    now.spread().flatMap(JobSpread::waiting).ifPresent(this::tellOfWait);
+    progress.remaining(latest.remaining().map(Remaining::millis));
+    progress.facts(
+        latest.spread().map(spread -> JobText.progressDetails(latest, spread)).orElse(List.of()));
+    latest.spread().flatMap(JobSpread::waiting).ifPresent(this::reportWaitOnce);
     progress.at(
-        now.inputBytesDone(),
-        now.inputBytesTotal(),
-        now.stall().orElseGet(() -> JobText.note(now)));
+        latest.inputBytesDone(),
+        latest.inputBytesTotal(),
+        latest.stall().orElseGet(() -> JobText.note(latest)));
   }
 
   /// Reports that the job is waiting for capacity. This can take hours, so it is printed even if
   /// progress isn't shown.
-  private void tellOfWait(String why) {
-    if (!toldOfWait && why.startsWith(JobSpread.NO_ROOM)) {
-      toldOfWait = true;
+  private void reportWaitOnce(String why) {
+    if (!waitReported && why.startsWith(JobSpread.NO_ROOM)) {
+      waitReported = true;
       progress.close(); // Ends the bar's line. The bar restarts below.
       session.printNotice(
           "job "

@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 /// Lists jobs.
 public final class JobsCommand implements Command {
   /// How many of the newest jobs the table shows without `--all`.
-  private static final int NEWEST = 1000;
+  private static final int DEFAULT_JOB_COUNT = 1000;
 
   @Override
   public void define(Syntax syntax) {
@@ -40,7 +40,7 @@ public final class JobsCommand implements Command {
       print(source.stream(JobFilter.ALL), session);
       return;
     }
-    Page<JobProgress> newest = source.list(JobFilter.ALL, Optional.empty(), NEWEST);
+    Page<JobProgress> newest = source.list(JobFilter.ALL, Optional.empty(), DEFAULT_JOB_COUNT);
     if (newest.last()) {
       printGrouped(newest.entries().stream(), session);
       return;

@@ -23,7 +23,7 @@ final class LocalDeltaTables {
   /// Returns the real path of the nearest table that contains a folder, or is that folder.
   Optional<Path> enclosingTable(Path folder) {
     return tablesByFolder.computeIfAbsent(
-        LocalInputs.real(folder),
+        LocalInputs.realPath(folder),
         real -> {
           Path root = real;
           while (root != null && !Files.isDirectory(root.resolve(DeltaNames.LOG))) {
@@ -38,14 +38,14 @@ final class LocalDeltaTables {
   /// @param files the paths of the files that were found in folders, by their labels
   /// @param labels the labels of all inputs
   void requireLogs(Map<String, Path> files, Collection<String> labels) {
-    Set<String> withLogs =
+    Set<String> tablesWithLogs =
         labels.stream()
             .flatMap(label -> DeltaNames.tableOfLogFile(label).stream())
             .collect(Collectors.toSet());
     files.forEach((label, path) -> {
       List<String> roots = DeltaNames.enclosingFolders(label);
-      if (label.endsWith(".parquet") && roots.stream().noneMatch(withLogs::contains)) {
-        Optional.ofNullable(LocalInputs.real(path).getParent())
+      if (label.endsWith(".parquet") && roots.stream().noneMatch(tablesWithLogs::contains)) {
+        Optional.ofNullable(LocalInputs.realPath(path).getParent())
             .flatMap(this::enclosingTable)
             .ifPresent(table -> {
               throw MillraceException.invalid(

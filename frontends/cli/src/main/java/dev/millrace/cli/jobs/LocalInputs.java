@@ -28,10 +28,10 @@ final class LocalInputs {
 
   private final Session session;
   private final KeyFilter filter;
-  private final Map<String, List<LocalTree.Found.File>> byWord = new LinkedHashMap<>();
+  private final Map<String, List<LocalTree.Found.File>> filesByArgument = new LinkedHashMap<>();
   private final Set<Path> namedFiles = new HashSet<>();
   private final Set<Path> folders = new HashSet<>();
-  private final Map<String, List<String>> emptyByWord = new LinkedHashMap<>();
+  private final Map<String, List<String>> emptyFoldersByArgument = new LinkedHashMap<>();
   private int count;
 
   LocalInputs(Session session, KeyFilter filter) {
@@ -41,22 +41,22 @@ final class LocalInputs {
 
   /// Records a file that was given directly as an input.
   void addFile(Path file) {
-    namedFiles.add(real(file));
+    namedFiles.add(realPath(file));
   }
 
   /// Scans a folder, following symbolic links as a program that opens the files would.
   ///
-  /// @param emptyToo whether empty subfolders are inputs too
-  void addFolder(String word, boolean emptyToo) {
+  /// @param includeEmptyFolders whether empty subfolders are inputs too
+  void addFolder(String argument, boolean includeEmptyFolders) {
     List<String> empty = new ArrayList<>();
-    Path root = session.path(word);
+    Path root = session.path(argument);
     List<LocalTree.Found.File> found = new ArrayList<>();
     LocalTree tree = new LocalTree(root, session.home(), SymlinkMode.FOLLOW, filter, "");
     while (tree.hasNext()) {
       switch (tree.next()) {
-        case LocalTree.Found.File file -> add(file, found, word);
+        case LocalTree.Found.File file -> add(file, found, argument);
         case LocalTree.Found.Skipped(Path path, String why) -> {
-          if (emptyToo && why.equals(LocalTree.EMPTY_FOLDER)) {
+          if (includeEmptyFolders && why.equals(LocalTree.EMPTY_FOLDER)) {
             empty.add(PathNames.slashed(root.relativize(path)) + "/");
           } else if (!path.equals(root)) { // An empty root is reported below.
             skip(path, why);
@@ -69,18 +69,18 @@ final class LocalInputs {
     if (found.isEmpty()) {
       throw new MillraceException(
           ErrorCode.NO_SUCH_FILE,
-          Text.printable(word) + ": this folder has no matching files: specify another folder");
+          Text.printable(argument) + ": this folder has no matching files: specify another folder");
     }
-    byWord.put(word, found);
-    emptyByWord.put(word, empty);
-    folders.add(real(root));
+    filesByArgument.put(argument, found);
+    emptyFoldersByArgument.put(argument, empty);
+    folders.add(realPath(root));
   }
 
-  private void add(LocalTree.Found.File file, List<LocalTree.Found.File> found, String word) {
+  private void add(LocalTree.Found.File file, List<LocalTree.Found.File> found, String argument) {
     if (++count > MAX_FILES) {
       throw MillraceException.invalid(
           "%s: it exceeds the limit of %s inputs per job: split the inputs among several jobs"
-              .formatted(Text.printable(word), MAX_FILES));
+              .formatted(Text.printable(argument), MAX_FILES));
     }
     found.add(file);
   }
@@ -90,24 +90,24 @@ final class LocalInputs {
   }
 
   /// Returns the files in a folder that was added, or an empty list for any other argument.
-  List<LocalTree.Found.File> under(String word) {
-    return byWord.getOrDefault(word, List.of());
+  List<LocalTree.Found.File> under(String argument) {
+    return filesByArgument.getOrDefault(argument, List.of());
   }
 
   /// Returns a selection that matches the folder's input files by their paths under its real path.
-  KeySelection selection(String word) {
-    String root = PathNames.slashed(real(session.path(word)));
+  KeySelection selection(String argument) {
+    String root = PathNames.slashed(realPath(session.path(argument)));
     return KeySelection.literal(
         root.endsWith("/") ? root : root + "/", KeySelection.Reach.OBJECT, filter);
   }
 
   List<KeySelection> selections() {
-    return byWord.keySet().stream().map(this::selection).toList();
+    return filesByArgument.keySet().stream().map(this::selection).toList();
   }
 
   /// The paths of the empty folders in a folder that was added, if they are inputs.
-  List<String> emptyUnder(String word) {
-    return emptyByWord.getOrDefault(word, List.of());
+  List<String> emptyUnder(String argument) {
+    return emptyFoldersByArgument.getOrDefault(argument, List.of());
   }
 
   /// Refuses an output that would replace an input, or become one when the command is repeated.
@@ -115,7 +115,7 @@ final class LocalInputs {
     if (namedFiles.isEmpty() && folders.isEmpty()) {
       return;
     }
-    Path real = real(output);
+    Path real = realPath(output);
     if ((namedFiles.contains(real) && SpecialFiles.isFile(real))
         || folders.stream()
             .anyMatch(root ->
@@ -129,7 +129,7 @@ final class LocalInputs {
   }
 
   /// Resolves the symbolic links in the part of the path that exists.
-  static Path real(Path path) {
+  static Path realPath(Path path) {
     try {
       return path.toRealPath();
     } catch (IOException e) {
@@ -137,7 +137,7 @@ final class LocalInputs {
       Path parent = absolute.getParent();
       return parent == null
           ? absolute
-          : real(parent).resolve(parent.relativize(absolute)).normalize();
+          : realPath(parent).resolve(parent.relativize(absolute)).normalize();
     }
   }
 }

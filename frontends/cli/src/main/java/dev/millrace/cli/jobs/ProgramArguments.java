@@ -37,16 +37,16 @@ final class ProgramArguments {
   private final List<String> inputs = new ArrayList<>();
   private final Set<String> flags = new HashSet<>();
   private final Map<String, List<String>> values = new HashMap<>();
-  private Optional<String> lacking = Optional.empty();
+  private Optional<String> firstUnsupportedOption = Optional.empty();
   private int next;
-  private boolean hyphens;
+  private boolean afterDoubleHyphen;
 
   private ProgramArguments(List<String> words, InstructionInfo program) {
     this.program = program;
     this.known = new KnownOptions(program);
     this.words = words;
     this.patternGiven = givesPattern(words);
-    this.expected = patternGiven ? new ArrayList<>() : new ArrayList<>(before(program));
+    this.expected = patternGiven ? new ArrayList<>() : new ArrayList<>(positionalOptions(program));
   }
 
   /// Sorts the words into arguments, inputs and options.
@@ -56,14 +56,14 @@ final class ProgramArguments {
     return new ProgramArguments(words, program).sort();
   }
 
-  private static List<Option> before(InstructionInfo program) {
+  private static List<Option> positionalOptions(InstructionInfo program) {
     return program.options().stream().filter(option -> option.use() == Use.WORD).toList();
   }
 
   /// Returns the values of optional positional arguments, which may precede the inputs and aren't
   /// files.
   static List<String> optionalChoices(InstructionInfo program) {
-    return before(program).stream()
+    return positionalOptions(program).stream()
         .filter(word -> !word.usual().isEmpty())
         .flatMap(word -> choices(word).stream())
         .toList();
@@ -93,24 +93,24 @@ final class ProgramArguments {
   private RunArguments sort() {
     while (next < words.size()) {
       String word = words.get(next++);
-      if (hyphens || word.equals("-") || !word.startsWith("-")) {
+      if (afterDoubleHyphen || word.equals("-") || !word.startsWith("-")) {
         addWord(word);
       } else if (word.equals("--")) {
-        hyphens = true;
+        afterDoubleHyphen = true;
       } else if (RunArguments.FLAGS.contains(word)) {
         flags.add(word);
-      } else if (RunArguments.own(word).isPresent() && !isPrograms(word)) {
-        addOwn(RunArguments.own(word).get(), word);
+      } else if (RunArguments.valueOptionName(word).isPresent() && !belongsToProgram(word)) {
+        addRunOption(RunArguments.valueOptionName(word).get(), word);
       } else {
         addOption(word);
       }
     }
     RunArguments sorted = new RunArguments(arguments, inputs, flags, values);
-    if (lacking.isPresent()) {
+    if (firstUnsupportedOption.isPresent()) {
       List<String> rest = new ArrayList<>(inputs);
       sorted.output().ifPresent(output -> rest.addAll(List.of("-o", output)));
       throw UsageException.ofProgram(
-          known.lacking(lacking.get(), arguments, rest, inputs.size() > 1));
+          known.lacking(firstUnsupportedOption.get(), arguments, rest, inputs.size() > 1));
     }
     return sorted;
   }
@@ -118,14 +118,14 @@ final class ProgramArguments {
   /// Whether an option that both the program and `run` accept belongs to the program here. In `grep
   /// -o PATTERN INPUT -o OUT`, the first `-o` is the program's. If the pattern is given by an
   /// option, every `-o` before the inputs is the program's.
-  private boolean isPrograms(String word) {
+  private boolean belongsToProgram(String word) {
     return program.options().stream().anyMatch(option -> option.typed().contains(word))
         && (patternGiven ? inputs.isEmpty() : !expected.isEmpty());
   }
 
   private void addWord(String word) {
-    if (!hyphens) {
-      (isArgument(word) ? arguments : inputs).add(word);
+    if (!afterDoubleHyphen) {
+      (consumeAsArgument(word) ? arguments : inputs).add(word);
     } else if (!expected.isEmpty() && expected.getFirst().usual().isEmpty()) {
       expected.removeFirst();
       arguments.add("--");
@@ -137,7 +137,7 @@ final class ProgramArguments {
 
   /// Consumes the word as the next expected positional argument, if possible. An optional argument
   /// is skipped if the word isn't one of its choices.
-  private boolean isArgument(String word) {
+  private boolean consumeAsArgument(String word) {
     while (!expected.isEmpty()) {
       Option option = expected.removeFirst();
       if (option.usual().isEmpty() || choices(option).contains(word)) {
@@ -155,26 +155,26 @@ final class ProgramArguments {
               "%s: option '%s': %s: use %s"
                   .formatted(program.name(), Text.printable(word), unknown.why(), program.usage()));
       case Word.Options options -> {
-        options.given().forEach(this::note);
+        options.given().forEach(this::noteIfUnsupported);
         if (options.valueFollows()) {
           String value = value(word);
           arguments.add(value);
-          note(known.withValue(options.given().getLast(), value));
+          noteIfUnsupported(known.withValue(options.given().getLast(), value));
         }
       }
     }
   }
 
-  private void note(GivenOption given) {
-    if (lacking.isEmpty() && given.lacking()) {
-      lacking = Optional.of(given.typed());
+  private void noteIfUnsupported(GivenOption given) {
+    if (firstUnsupportedOption.isEmpty() && given.lacking()) {
+      firstUnsupportedOption = Optional.of(given.typed());
     }
   }
 
   /// Reads one of `run`'s own options that takes a value.
-  private void addOwn(String option, String word) {
+  private void addRunOption(String option, String word) {
     List<String> given = values.computeIfAbsent(option, _ -> new ArrayList<>());
-    if (!given.isEmpty() && RunArguments.ONCE.contains(option)) {
+    if (!given.isEmpty() && RunArguments.SINGLE_VALUE_OPTIONS.contains(option)) {
       throw new UsageException(
           "option '%s' is given twice: use only one of them"
               .formatted(option.equals(RunArguments.OUTPUT) ? "-o" : option));

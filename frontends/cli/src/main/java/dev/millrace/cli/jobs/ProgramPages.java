@@ -29,7 +29,7 @@ public final class ProgramPages {
   /// All programs, including those of plug-ins. When the node can't be reached, a message says so,
   /// and only the built-in programs are listed.
   static List<ProgramPage> all(Session session) {
-    return all(session, mayHaveMore(session));
+    return all(session, mayHavePlugins(session));
   }
 
   private static List<ProgramPage> all(Session session, boolean asksNode) {
@@ -48,7 +48,7 @@ public final class ProgramPages {
   public static Optional<ProgramPage> find(String name, Session session) {
     return builtIn(name, session)
         .or(() ->
-            mayHaveMore(session)
+            mayHavePlugins(session)
                 ? session.jobs().instructions().stream()
                     .filter(one -> one.name().equals(name))
                     .findFirst()
@@ -71,25 +71,25 @@ public final class ProgramPages {
     if (builtIn.isPresent()) {
       return page(builtIn.get());
     }
-    if (mayHaveMore(session)) {
+    if (mayHavePlugins(session)) {
       return page(session.jobs().instruction(name));
     }
     throw NotFoundErrors.program(
         name, "", session.access().programs().stream().map(InstructionInfo::name).toList());
   }
 
-  private static boolean mayHaveMore(Session session) {
-    return hasPlugins(session) || ofHome(session, session.access()::leadsToCluster);
+  private static boolean mayHavePlugins(Session session) {
+    return hasPlugins(session) || testHome(session, session.access()::leadsToCluster);
   }
 
   private static boolean hasPlugins(Session session) {
-    return ofHome(session, session.access()::hasPlugins);
+    return testHome(session, session.access()::hasPlugins);
   }
 
   /// Tests a predicate on the data directory (home), or returns false if none can be determined.
-  private static boolean ofHome(Session session, Predicate<Path> question) {
+  private static boolean testHome(Session session, Predicate<Path> predicate) {
     try {
-      return question.test(session.home());
+      return predicate.test(session.home());
     } catch (UsageException _) {
       return false;
     }

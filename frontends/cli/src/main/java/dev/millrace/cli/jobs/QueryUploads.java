@@ -47,7 +47,7 @@ final class QueryUploads {
   /// Checks all local names, so that a mistyped one is reported before anything is sent.
   QueryUploads(List<StoredName> names, Optional<Path> output, Session session) {
     this.session = session;
-    this.checked = names.stream().filter(StoredName::local).map(this::check).toList();
+    this.checked = names.stream().filter(StoredName::local).map(this::checkLocalFiles).toList();
     output.ifPresent(path -> checked.forEach(files -> files.inputs().refuseAsOutput(path)));
   }
 
@@ -91,17 +91,18 @@ final class QueryUploads {
   /// Returns a path to the name's folder that leads through the root of its Delta table. Returns
   /// empty if the name isn't in a table, or is already written that way.
   private Optional<String> folderInTable(StoredName name) {
-    Path folder = LocalInputs.real(session.path(expand(name.folder())));
+    Path folder = LocalInputs.realPath(session.path(expand(name.folder())));
     Path table = deltaTables.enclosingTable(folder).orElse(null);
     if (table == null) {
       return Optional.empty();
     }
     String inTable = withSlash(table.relativize(folder));
     if (writtenTable(name.folder()).filter(root -> name.folder().equals(root + inTable)).isPresent()
-        || check(name).files().keySet().stream().noneMatch(label -> label.endsWith(".parquet"))) {
+        || checkLocalFiles(name).files().keySet().stream()
+            .noneMatch(label -> label.endsWith(".parquet"))) {
       return Optional.empty();
     }
-    Path here = LocalInputs.real(session.path("."));
+    Path here = LocalInputs.realPath(session.path("."));
     boolean near = here.startsWith(table) || table.startsWith(here);
     return Optional.of(withSlash(near ? here.relativize(table) : table) + inTable)
         .filter(path -> !KeyPattern.isIn(path));
@@ -132,7 +133,7 @@ final class QueryUploads {
             .distinct()
             .flatMap(folder -> writtenTable(folder).stream())
             .distinct()
-            .map(root -> check(root + DeltaNames.LOG, KeyFilter.ALL))
+            .map(root -> checkLocalFiles(root + DeltaNames.LOG, KeyFilter.ALL))
             .toList();
     deltaTables.requireLogs(
         found, logs.stream().flatMap(log -> log.files().keySet().stream()).toList());
@@ -151,14 +152,14 @@ final class QueryUploads {
     }
   }
 
-  private Checked check(StoredName name) {
+  private Checked checkLocalFiles(StoredName name) {
     String shown = Text.printable(name.text());
     if (name.keys().single() && Files.isDirectory(session.path(expand(name.text())))) {
       throw MillraceException.invalid(
           "%1$s: it is a folder: use '%1$s/' to read the files in it".formatted(shown));
     }
     if (!name.keys().wildcards()) {
-      return check(name.text(), KeyFilter.ALL);
+      return checkLocalFiles(name.text(), KeyFilter.ALL);
     }
     String pattern = "/" + name.keys().path(name.text());
     // Folders that are deeper than the pattern are not searched.
@@ -167,7 +168,7 @@ final class QueryUploads {
             ? List.of()
             : List.of(pattern.replaceAll("[^/]+", "*") + "/");
     try {
-      return check(name.folder(), KeyFilter.of(List.of(pattern), tooDeep));
+      return checkLocalFiles(name.folder(), KeyFilter.of(List.of(pattern), tooDeep));
     } catch (MillraceException e) {
       throw e.code() == ErrorCode.NO_SUCH_FILE
           ? new MillraceException(e.code(), "local pattern '" + shown + "': " + e.getMessage(), e)
@@ -175,7 +176,7 @@ final class QueryUploads {
     }
   }
 
-  private Checked check(String written, KeyFilter filter) {
+  private Checked checkLocalFiles(String written, KeyFilter filter) {
     var files = new Checked(written, expand(written), new RunInputs(session, filter, false));
     files.inputs().check(List.of(files.path()), List.of(), false);
     return files;

@@ -31,15 +31,15 @@ public final class RetryCommand implements Command {
   public void run(Arguments arguments, Session session) {
     JobId id = JobText.parse(arguments.word(0));
     Jobs jobs = session.jobs();
-    JobProgress started = arguments.flag("--failed") ? jobs.retryFailed(id) : again(jobs, id);
-    RunNotices.notes(started, List.of(), session);
+    JobProgress started = arguments.flag("--failed") ? jobs.retryFailed(id) : resubmit(jobs, id);
+    RunNotices.printNewNotes(started, List.of(), session);
     JobId begun = started.job().id();
     try (Terminal.Registration _ = JobWatch.cancelOnInterrupt(begun, session);
         JobWatch _ = new JobWatch(begun, session.progress("run", false), session)) {
       RunOutput.Published.await(jobs, begun);
     }
     JobProgress ended = jobs.progress(begun);
-    RunNotices.notes(ended, started.notes(), session);
+    RunNotices.printNewNotes(ended, started.notes(), session);
     if (session.json()) {
       session.printJson(JsonViews.job(ended));
     } else {
@@ -53,17 +53,17 @@ public final class RetryCommand implements Command {
     }
   }
 
-  private static JobProgress again(Jobs jobs, JobId id) {
+  private static JobProgress resubmit(Jobs jobs, JobId id) {
     Explanation from = jobs.explain(id, Integer.MAX_VALUE);
     JobSpec spec = from.job().spec();
-    boolean named = !spec.outputBucket().equals(BucketName.RESULTS);
+    boolean hasNamedOutput = !spec.outputBucket().equals(BucketName.RESULTS);
     return jobs.submit(
         new JobRequest(
             spec.program(),
             from.inputs().stream().map(Explanation.Input::ref).toList(),
             from.inputs().stream().map(Explanation.Input::label).toList(),
-            named ? Optional.of(spec.outputBucket()) : Optional.<BucketName>empty(),
-            named ? Optional.of(spec.outputKey()) : Optional.<ObjectKey>empty(),
+            hasNamedOutput ? Optional.of(spec.outputBucket()) : Optional.<BucketName>empty(),
+            hasNamedOutput ? Optional.of(spec.outputKey()) : Optional.<ObjectKey>empty(),
             spec.options().protectsFiles()
                 ? spec.options().with(Overwrite.forRerun(from.job()))
                 : spec.options(),

@@ -49,7 +49,7 @@ record RowsFile(
 
   /// Tells the store which table a job's rows came from, so that erasing the table can find the
   /// job's results. Nodes of release 0.4 lack this operation, which is tolerated.
-  void note(JobId job, Session session) {
+  void recordSource(JobId job, Session session) {
     Failures.tolerating(
         ErrorCode.INVALID_ARGUMENT,
         () ->
@@ -60,15 +60,15 @@ record RowsFile(
 
   /// Reads and parses the table.
   ///
-  /// @param word a local file, an `mr://` name, or `-` for standard input
-  static RowsFile read(String word, Session session) {
+  /// @param source a local file, an `mr://` name, or `-` for standard input
+  static RowsFile read(String source, Session session) {
     Optional<ObjectInfo> stored =
-        Optional.of(word)
+        Optional.of(source)
             .filter(it -> it.startsWith(ObjectName.SCHEME))
             .map(it -> session.files().stat(ObjectName.parse(it).ref(Optional.empty())));
     try {
-      byte[] bytes = bytes(word, stored, session);
-      Source file = Source.of(word, bytes);
+      byte[] bytes = bytes(source, stored, session);
+      Source file = Source.of(source, bytes);
       String separator;
       try (Rows rows = open(file, ",")) {
         Rows.Line names = rows.nextFilled(() -> {});
@@ -82,13 +82,13 @@ record RowsFile(
       }
       try (Rows rows = open(file, separator)) {
         return new RowsFile(
-            cells(word, rows),
+            cells(source, rows),
             stored.map(ObjectInfo::ref),
             bytes.length,
             Text.hex(Digests.md5().digest(bytes)));
       }
     } catch (IOException e) {
-      throw invalid(word, "it can't be read (" + e.getMessage() + "): save it again as CSV");
+      throw invalid(source, "it can't be read (" + e.getMessage() + "): save it again as CSV");
     }
   }
 
@@ -101,19 +101,19 @@ record RowsFile(
         .open();
   }
 
-  private static List<Map<String, String>> cells(String word, Rows rows) throws IOException {
+  private static List<Map<String, String>> cells(String source, Rows rows) throws IOException {
     Rows.Line header = rows.nextFilled(() -> {});
     List<String> names = header == null ? List.of() : List.copyOf(header.cells());
     names.forEach(ParameterRows::checkColumn);
     if (Set.copyOf(names).size() < names.size()) {
-      throw invalid(word, "two columns have the same name: rename one");
+      throw invalid(source, "two columns have the same name: rename one");
     }
     List<Map<String, String>> all = new ArrayList<>();
     for (Rows.Line row; (row = rows.nextFilled(() -> {})) != null; ) {
-      List<String> cells = values(word, row);
+      List<String> cells = values(source, row);
       if (cells.size() != names.size()) {
         throw invalid(
-            word,
+            source,
             "line %s has %s for %s: give every row one cell per column, and put double quotes around cells that contain the separator"
                 .formatted(
                     row.number(),
@@ -131,12 +131,12 @@ record RowsFile(
 
   /// Returns a row's values exactly as written, except that spaces around unquoted cells are
   /// removed.
-  private static List<String> values(String word, Rows.Line row) {
+  private static List<String> values(String source, Rows.Line row) {
     String text = row.text();
     // The reader returns a line that it can't split as a single cell.
     if (text.stripLeading().startsWith("\"") && row.written(0).equals(text)) {
       throw invalid(
-          word,
+          source,
           "line %s has a misplaced double quote: put the whole cell in double quotes, and double any quotes inside it"
               .formatted(row.number()));
     }
@@ -147,34 +147,35 @@ record RowsFile(
         .toList();
   }
 
-  private static byte[] bytes(String word, Optional<ObjectInfo> stored, Session session)
+  private static byte[] bytes(String source, Optional<ObjectInfo> stored, Session session)
       throws IOException {
     byte[] bytes;
     if (stored.isPresent()) {
-      checkSize(word, stored.get().sizeBytes());
+      checkSize(source, stored.get().sizeBytes());
       var sink = new ByteArrayOutputStream();
       var _ = session.files().get(stored.get().ref(), ByteRange.whole(), sink);
       bytes = sink.toByteArray();
-    } else if (word.equals("-")) {
+    } else if (source.equals("-")) {
       bytes = session.terminal().in().readNBytes(MAX_BYTES + 1);
     } else {
-      try (InputStream in = Files.newInputStream(session.path(word))) {
+      try (InputStream in = Files.newInputStream(session.path(source))) {
         bytes = in.readNBytes(MAX_BYTES + 1);
       } catch (IOException e) {
-        throw LocalErrors.reading(session.path(word), e);
+        throw LocalErrors.reading(session.path(source), e);
       }
     }
-    checkSize(word, bytes.length);
+    checkSize(source, bytes.length);
     return bytes;
   }
 
-  private static void checkSize(String word, long sizeBytes) {
+  private static void checkSize(String source, long sizeBytes) {
     if (sizeBytes > MAX_BYTES) {
-      throw invalid(word, "it is larger than " + ByteUnits.format(MAX_BYTES) + ": split the table");
+      throw invalid(
+          source, "it is larger than " + ByteUnits.format(MAX_BYTES) + ": split the table");
     }
   }
 
-  private static MillraceException invalid(String word, String whyAndRemedy) {
-    return MillraceException.invalid("--rows " + Text.printable(word) + ": " + whyAndRemedy);
+  private static MillraceException invalid(String source, String whyAndRemedy) {
+    return MillraceException.invalid("--rows " + Text.printable(source) + ": " + whyAndRemedy);
   }
 }

@@ -31,7 +31,7 @@ import java.util.Set;
 /// the arguments of `rules add` or `rules edit`.
 final class RuleArguments {
   /// The index of the program among the arguments, after `add NAME INPUT`.
-  private static final int PROGRAM = 3;
+  private static final int PROGRAM_INDEX = 3;
 
   private static final String QUIET_TIME = "--quiet-time";
   private static final String FINDINGS = "--findings";
@@ -39,14 +39,15 @@ final class RuleArguments {
   private static final String ANSWER = "--answer";
   private static final List<String> QUERY_LIMITS = List.of("--memory", "--scratch", "--time");
 
-  private static final List<String> OF_PROGRAMS =
+  private static final List<String> PROGRAM_ONLY_OPTIONS =
       List.of(
           "--priority",
           ExecutableOptions.UNPACK,
           ExecutableOptions.MAX_OUTPUT,
           ExecutableOptions.OUTPUT_EXTENSION);
 
-  private static final List<String> OF_ANALYSES = List.of("--template", ANSWER, "--no-cleaned");
+  private static final List<String> ANALYSIS_ONLY_OPTIONS =
+      List.of("--template", ANSWER, "--no-cleaned");
 
   private RuleArguments() {}
 
@@ -75,90 +76,86 @@ final class RuleArguments {
             FINDINGS)
         .value("USER", "Run the rule as this account (administrators only)", "--owner");
     ExecutableOptions.define(syntax);
-    return syntax.unknownOptionsAreWordsAfter(PROGRAM + 1);
+    return syntax.unknownOptionsAreWordsAfter(PROGRAM_INDEX + 1);
   }
 
   /// Builds a rule's definition from the arguments.
   ///
-  /// @param present the existing definition that is being edited, or empty for a new rule
+  /// @param existing the existing definition that is being edited, or empty for a new rule
   static RuleDefinition definition(
       Arguments arguments,
       Session session,
       RulesCommand.TemplateArguments template,
-      Optional<RuleDefinition> present) {
+      Optional<RuleDefinition> existing) {
     List<String> words = arguments.words();
     ObjectName input =
         stored(
             words.size() > 2
                 ? words.get(2)
-                : present.map(it -> name(it.bucket(), it.path())).orElseThrow());
-    ObjectName output =
-        stored(
-            arguments
-                .value("-o")
-                .or(() -> present.map(it -> name(it.outputBucket(), it.outputFolder())))
-                .orElseThrow(() ->
-                    new UsageException(
-                        "no output folder was specified: add -o mr://BUCKET/PREFIX/")));
-    List<String> program = words.stream().skip(PROGRAM).toList();
+                : existing.map(it -> name(it.bucket(), it.path())).orElseThrow());
+    ObjectName output = outputFolder(arguments, existing);
+    List<String> program = words.stream().skip(PROGRAM_INDEX).toList();
     var executable = new ExecutableOptions(arguments.with(Set.of(RunArguments.EACH), Map.of()));
-    boolean keeps = present.isPresent() && program.isEmpty() && !executable.given();
-    if (!keeps && program.isEmpty() != executable.given()) {
+    boolean keepsProgram = existing.isPresent() && program.isEmpty() && !executable.hasCommand();
+    if (!keepsProgram && program.isEmpty() != executable.hasCommand()) {
       throw new UsageException(
           "a rule needs one program: specify analyse, a program listed by 'millrace run', or --exec CMD");
     }
-    Optional<String> keptJob = keeps ? present.flatMap(RuleDefinition::job) : Optional.empty();
-    Optional<JobRequest> presentJob =
+    Optional<String> keptJob =
+        keepsProgram ? existing.flatMap(RuleDefinition::job) : Optional.empty();
+    Optional<JobRequest> existingJob =
         keptJob.map(json -> JobJson.request(JsonObject.parse(json.getBytes(UTF_8))));
-    boolean queries =
-        presentJob
+    boolean isQuery =
+        existingJob
             .map(job -> job.program().isQuery())
             .orElse(!program.isEmpty() && program.getFirst().equals(Program.SQL));
-    if (!executable.given()) {
-      executable.refuseWithoutCommand(queries && !keeps ? QUERY_LIMITS : List.of());
+    if (!executable.hasCommand()) {
+      executable.refuseWithoutCommand(isQuery && !keepsProgram ? QUERY_LIMITS : List.of());
     }
-    Optional<String> presentTemplate = present.flatMap(RuleDefinition::template);
-    boolean analyses =
-        keeps
-            ? presentTemplate.isPresent()
+    Optional<String> existingTemplate = existing.flatMap(RuleDefinition::template);
+    boolean isAnalysis =
+        keepsProgram
+            ? existingTemplate.isPresent()
             : !program.isEmpty() && program.getFirst().matches("analy[sz]e");
     arguments.refuse(
-        analyses
-            ? OF_PROGRAMS
-            : OF_ANALYSES.stream().filter(it -> !(queries && it.equals(ANSWER))).toList(),
+        isAnalysis
+            ? PROGRAM_ONLY_OPTIONS
+            : ANALYSIS_ONLY_OPTIONS.stream().filter(it -> !(isQuery && it.equals(ANSWER))).toList(),
         "%s does not work with this program: remove the option");
-    if (keeps) {
+    if (keepsProgram) {
       arguments.refuse(
-          OF_PROGRAMS,
+          PROGRAM_ONLY_OPTIONS,
           "%s is part of the rule's program: to change it, specify the input and the program again");
-    } else if (analyses && program.size() > 1) {
+    } else if (isAnalysis && program.size() > 1) {
       throw ValueParser.invalidValue(
           ValueParser.WORD,
           program.get(1),
           "use 'millrace rules add NAME INPUT -o OUT analyse [--template T]'");
     }
-    Optional<String> nextTemplate = analyses ? presentTemplate : Optional.empty();
-    if (analyses && (presentTemplate.isEmpty() || OF_ANALYSES.stream().anyMatch(arguments::flag))) {
-      nextTemplate = Optional.of(template.read(arguments, session, presentTemplate));
+    Optional<String> nextTemplate = isAnalysis ? existingTemplate : Optional.empty();
+    if (isAnalysis
+        && (existingTemplate.isEmpty()
+            || ANALYSIS_ONLY_OPTIONS.stream().anyMatch(arguments::flag))) {
+      nextTemplate = Optional.of(template.read(arguments, session, existingTemplate));
     }
     Optional<String> nextJob = keptJob;
-    if (!keeps && !analyses) {
+    if (!keepsProgram && !isAnalysis) {
       nextJob = Optional.of(job(program, executable, arguments, session));
-    } else if (presentJob.isPresent() && arguments.flag(ANSWER)) {
-      Program query = answered((Program.Instruction) presentJob.get().program(), arguments);
-      nextJob = Optional.of(JobJson.withoutFiles(query, presentJob.get().options()));
+    } else if (existingJob.isPresent() && arguments.flag(ANSWER)) {
+      Program query = answered((Program.Instruction) existingJob.get().program(), arguments);
+      nextJob = Optional.of(JobJson.withoutFiles(query, existingJob.get().options()));
     }
     return new RuleDefinition(
         arguments.word(1),
         input.bucket(),
         input.path(),
-        patterns(arguments, SelectionOptions.INCLUDE, present.map(RuleDefinition::include)),
-        patterns(arguments, SelectionOptions.EXCLUDE, present.map(RuleDefinition::exclude)),
+        patterns(arguments, SelectionOptions.INCLUDE, existing.map(RuleDefinition::include)),
+        patterns(arguments, SelectionOptions.EXCLUDE, existing.map(RuleDefinition::exclude)),
         output.bucket(),
         output.asFolder().path(),
         nextTemplate,
         nextJob,
-        options(arguments, present.flatMap(RuleDefinition::options).orElse(RuleOptions.USUAL))
+        options(arguments, existing.flatMap(RuleDefinition::options).orElse(RuleOptions.USUAL))
             .unlessUsual());
   }
 
@@ -166,26 +163,35 @@ final class RuleArguments {
     return ObjectName.SCHEME + bucket + "/" + path;
   }
 
+  private static ObjectName outputFolder(Arguments arguments, Optional<RuleDefinition> existing) {
+    return stored(
+        arguments
+            .value("-o")
+            .or(() -> existing.map(it -> name(it.outputBucket(), it.outputFolder())))
+            .orElseThrow(() ->
+                new UsageException("no output folder was specified: add -o mr://BUCKET/PREFIX/")));
+  }
+
   /// Returns the patterns given with an option, or else the rule's existing ones. An empty pattern
   /// clears the existing ones.
   private static List<String> patterns(
-      Arguments arguments, String option, Optional<List<String>> present) {
+      Arguments arguments, String option, Optional<List<String>> existing) {
     return arguments.flag(option)
         ? arguments.values(option).stream()
-            .filter(it -> present.isEmpty() || !it.isEmpty())
+            .filter(it -> existing.isEmpty() || !it.isEmpty())
             .toList()
-        : present.orElse(List.of());
+        : existing.orElse(List.of());
   }
 
-  private static RuleOptions options(Arguments arguments, RuleOptions present) {
+  private static RuleOptions options(Arguments arguments, RuleOptions existing) {
     return new RuleOptions(
-        isOn(arguments, "each-version", present.eachVersion()),
+        isOn(arguments, "each-version", existing.eachVersion()),
         arguments
             .duration(QUIET_TIME, "30s or 10min, or 0")
             .map(time -> Math.ceilDiv(time.toMillis(), 1000))
-            .orElse(present.quietSeconds()),
-        isOn(arguments, "prune", present.prune()),
-        arguments.value(FINDINGS).map(RuleArguments::findings).orElse(present.findings()));
+            .orElse(existing.quietSeconds()),
+        isOn(arguments, "prune", existing.prune()),
+        arguments.value(FINDINGS).map(RuleArguments::findings).orElse(existing.findings()));
   }
 
   private static Optional<RuleOperations.FindingDetail> findings(String word) {
@@ -194,12 +200,12 @@ final class RuleArguments {
         : Optional.of(ValueParser.constant(FINDINGS, word, RuleOperations.FindingDetail.values()));
   }
 
-  private static boolean isOn(Arguments arguments, String option, boolean present) {
+  private static boolean isOn(Arguments arguments, String option, boolean existing) {
     if (arguments.flag("--" + option) && arguments.flag("--no-" + option)) {
       throw new UsageException(
           "--" + option + " and --no-" + option + " can't be combined: use only one of them");
     }
-    return arguments.flag("--" + option) || (present && !arguments.flag("--no-" + option));
+    return arguments.flag("--" + option) || (existing && !arguments.flag("--no-" + option));
   }
 
   private static ObjectName stored(String word) {
@@ -214,7 +220,7 @@ final class RuleArguments {
   private static String job(
       List<String> words, ExecutableOptions executable, Arguments arguments, Session session) {
     Priority priority = arguments.value("--priority").map(Priority::parse).orElse(Priority.NORMAL);
-    if (executable.given()) {
+    if (executable.hasCommand()) {
       return JobJson.withoutFiles(
           executable.program(session), executable.options(TaskLimits.USUAL).with(priority));
     }
@@ -235,7 +241,7 @@ final class RuleArguments {
     }
     return JobJson.withoutFiles(
         answered(new Program.Instruction(Program.SQL, rest, settings), arguments),
-        executable.options(Query.USUAL_LIMITS).with(priority));
+        executable.options(Query.DEFAULT_LIMITS).with(priority));
   }
 
   private static Program answered(Program.Instruction query, Arguments arguments) {

@@ -79,17 +79,20 @@ public final class RulesCommand implements Command {
       case "add" -> {
         RuleDefinition definition =
             RuleArguments.definition(arguments, session, template, Optional.empty());
-        changed("added", session.call(RuleOperations.ADD_RULE, definition), session);
+        reportChange("added", session.call(RuleOperations.ADD_RULE, definition), session);
       }
       case "edit" -> edit(arguments, session);
       case "prune" -> prune(arguments.word(1), session);
       case "show" -> show(call(RuleOperations.GET_RULE, arguments.word(1), session), session);
       case "pause" ->
-          changed("paused", call(RuleOperations.PAUSE_RULE, arguments.word(1), session), session);
+          reportChange(
+              "paused", call(RuleOperations.PAUSE_RULE, arguments.word(1), session), session);
       case "resume" ->
-          changed("resumed", call(RuleOperations.RESUME_RULE, arguments.word(1), session), session);
+          reportChange(
+              "resumed", call(RuleOperations.RESUME_RULE, arguments.word(1), session), session);
       case "retry" ->
-          changed("retried", call(RuleOperations.RETRY_RULE, arguments.word(1), session), session);
+          reportChange(
+              "retried", call(RuleOperations.RETRY_RULE, arguments.word(1), session), session);
       case "wait" -> await(arguments.optionalWord(1), session);
       case "rm" -> {
         var _ = call(RuleOperations.REMOVE_RULE, arguments.word(1), session);
@@ -118,7 +121,7 @@ public final class RulesCommand implements Command {
     var change =
         new RuleChange(
             name, Optional.of(next).filter(it -> !it.equals(present)), arguments.value("--owner"));
-    changed(
+    reportChange(
         change.definition().isPresent() || change.owner().isPresent()
             ? "changed"
             : "nothing to change in",
@@ -128,12 +131,12 @@ public final class RulesCommand implements Command {
 
   private static void prune(String name, Session session) {
     List<String> removed = new ArrayList<>();
-    RuleOrphans some;
+    RuleOrphans batch;
     do {
       session.stop().check();
-      some = call(RuleOperations.PRUNE_RULE, name, session);
-      removed.addAll(some.outputs());
-    } while (some.more());
+      batch = call(RuleOperations.PRUNE_RULE, name, session);
+      removed.addAll(batch.outputs());
+    } while (batch.more());
     session.printResult(
         Map.of("removed", removed),
         removed.isEmpty()
@@ -166,7 +169,7 @@ public final class RulesCommand implements Command {
         : session.call(RuleOperations.LIST_RULES, new RuleFilter(Optional.empty())).rules();
   }
 
-  private static void changed(String verb, RuleStatus answer, Session session) {
+  private static void reportChange(String verb, RuleStatus answer, Session session) {
     RuleStatus rule = answer;
     if (!session.millrace().remote() && rule.state() == RuleState.WORKING) {
       var _ = awaitIdle(Optional.empty(), session, false);
@@ -182,10 +185,10 @@ public final class RulesCommand implements Command {
   /// Waits until no rule has work in progress. The rules aren't read atomically, and one rule can
   /// create work for another, so two consecutive polls must agree.
   ///
-  /// @param quietTimes whether to also wait for files that must first stay unchanged for the rule's
-  ///   `--quiet-time`
+  /// @param includeQuietTimes whether to also wait for files that must first stay unchanged for the
+  ///   rule's `--quiet-time`
   private static List<RuleStatus> awaitIdle(
-      Optional<String> name, Session session, boolean quietTimes) {
+      Optional<String> name, Session session, boolean includeQuietTimes) {
     List<RuleStatus> before = List.of();
     while (true) {
       session.stop().check();
@@ -199,7 +202,7 @@ public final class RulesCommand implements Command {
       if (rules.stream()
           .anyMatch(rule ->
               rule.state() == RuleState.WORKING
-                  || (quietTimes
+                  || (includeQuietTimes
                       && rule.state() == RuleState.IDLE
                       && rule.quietUntilMillis().isPresent()))) {
         Waits.pause("rules", POLL);

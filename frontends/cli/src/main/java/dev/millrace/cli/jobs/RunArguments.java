@@ -23,14 +23,14 @@ record RunArguments(
   static final String PRUNE = "--prune";
   static final String NO_CLOBBER = "--no-clobber";
   private static final String PRIORITY = "--priority";
-  static final Set<String> ONCE =
+  static final Set<String> SINGLE_VALUE_OPTIONS =
       Set.of(
           OUTPUT,
           PRIORITY,
           VolunteerOptions.VERIFY,
           ExecutableOptions.MAX_OUTPUT,
           ExecutableOptions.OUTPUT_EXTENSION);
-  private static final Set<String> OFTEN =
+  private static final Set<String> REPEATABLE_OPTIONS =
       Set.of(SelectionOptions.INCLUDE, SelectionOptions.EXCLUDE);
   static final Set<String> FLAGS =
       Set.of(
@@ -57,9 +57,9 @@ record RunArguments(
   }
 
   /// Returns the long name of `word` if it is one of `run`'s own options that takes a value.
-  static Optional<String> own(String word) {
+  static Optional<String> valueOptionName(String word) {
     String name = word.contains("=") ? word.substring(0, word.indexOf('=')) : word;
-    if (ONCE.contains(name) || OFTEN.contains(name)) {
+    if (SINGLE_VALUE_OPTIONS.contains(name) || REPEATABLE_OPTIONS.contains(name)) {
       return Optional.of(name);
     }
     return word.equals("-o") ? Optional.of(OUTPUT) : Optional.empty();

@@ -90,11 +90,11 @@ public final class RunCommand implements Command {
 
   @Override
   public void run(Arguments arguments, Session session) {
-    if (explained(arguments, session)) {
+    if (showHelpIfRequested(arguments, session)) {
       return;
     }
     ExecutableOptions executable = new ExecutableOptions(arguments);
-    if (executable.given()) {
+    if (executable.hasCommand()) {
       var request =
           new RunRequest(
               arguments,
@@ -147,13 +147,13 @@ public final class RunCommand implements Command {
     if (program.name().equals("compress")
         && !request.each()
         && request.output().filter(name -> name.matches("(?is).*\\.t?gz")).isPresent()
-        && !namesFormat(program.arguments())) {
+        && !hasFormatOption(program.arguments())) {
       session.printNotice(
           "the output is zstd, although its name ends with gz: add --format gzip to get gzip");
     }
   }
 
-  private static boolean namesFormat(List<String> arguments) {
+  private static boolean hasFormatOption(List<String> arguments) {
     return arguments.stream().anyMatch(word -> word.startsWith("--f"));
   }
 
@@ -163,13 +163,13 @@ public final class RunCommand implements Command {
     boolean tar =
         request.archives()
             && request.output().filter(name -> name.endsWith(".tar.zst")).isPresent()
-            && !namesFormat(given);
+            && !hasFormatOption(given);
     return tar ? Stream.concat(Stream.of("--format", "tar.zst"), given.stream()).toList() : given;
   }
 
   /// Shows a help page if the arguments ask for one, and returns whether they did. The page is
   /// about the named program, if there is one.
-  private boolean explained(Arguments arguments, Session session) {
+  private boolean showHelpIfRequested(Arguments arguments, Session session) {
     List<String> words = arguments.words();
     Optional<String> page = Optional.empty();
     if (arguments.flag("--help")) {
@@ -254,18 +254,19 @@ public final class RunCommand implements Command {
     Optional<RowsFile> rows = runRequest.rows().map(word -> RowsFile.read(word, session));
     rows.ifPresent(
         all -> inputs.checkRows(runRequest.rows().orElseThrow(), ParameterRows.labels(all.rows())));
-    Optional<Program> early = localFolder.map(_ -> program.get()); // Needed to name the outputs.
+    Optional<Program> earlyProgram =
+        localFolder.map(_ -> program.get()); // Needed to name the outputs.
     try (RunOutput sink =
-        early.isPresent()
+        earlyProgram.isPresent()
             ? EachOutputs.open(
                 localFolder.orElseThrow(),
-                early.get(),
+                earlyProgram.get(),
                 runRequest.files(),
                 runRequest.has(RunArguments.PRUNE),
                 inputs,
                 session)
             : open(runRequest, inputs, session)) {
-      Program ready = early.orElseGet(program);
+      Program ready = earlyProgram.orElseGet(program);
       if (ready.isQuery()) {
         inputs.requireDeltaLogs();
       }
@@ -355,7 +356,7 @@ public final class RunCommand implements Command {
     }
     if (!toStandardOutput && !request.each()) { // --each checks its outputs separately.
       for (String input : request.rows().map(List::of).orElse(request.inputs())) {
-        if (same(input, output.get(), request.filter(), session)) {
+        if (isSameFile(input, output.get(), request.filter(), session)) {
           throw new UsageException(
               "'"
                   + Text.printable(input)
@@ -376,7 +377,8 @@ public final class RunCommand implements Command {
     }
   }
 
-  private static boolean same(String input, String output, KeyFilter filter, Session session) {
+  private static boolean isSameFile(
+      String input, String output, KeyFilter filter, Session session) {
     boolean stored = input.startsWith(ObjectName.SCHEME);
     if (input.equals("-") || stored != output.startsWith(ObjectName.SCHEME)) {
       return false;

@@ -68,9 +68,9 @@ public final class RunInputs {
   private final Session session;
   private final Files files;
   private final SelectionOptions options;
-  private final boolean each;
+  private final boolean useRelativeLabels;
   private final LocalInputs local;
-  private final List<String> checked = new ArrayList<>();
+  private final List<String> checkedArguments = new ArrayList<>();
   private final List<String> rows = new ArrayList<>();
   private final List<ObjectRef> refs = new ArrayList<>();
   private final List<String> labels = new ArrayList<>();
@@ -81,14 +81,14 @@ public final class RunInputs {
   private boolean hasUploads;
 
   /// Whether the labels become paths in an archive, which can't have drive letters.
-  private boolean archives;
+  private boolean labelsAreArchivePaths;
 
   /// @param filter selects among the objects under prefixes, and those that match wildcards
-  /// @param each whether to label inputs with relative paths, such as `a.txt` for `logs/a.txt`,
-  ///   because their outputs are named after the labels. Otherwise the label is the argument as
-  ///   typed
-  public RunInputs(Session session, KeyFilter filter, boolean each) {
-    this.each = each;
+  /// @param useRelativeLabels whether to label inputs with relative paths, such as `a.txt` for
+  ///   `logs/a.txt`, because their outputs are named after the labels. Otherwise the label is the
+  ///   argument as typed
+  public RunInputs(Session session, KeyFilter filter, boolean useRelativeLabels) {
+    this.useRelativeLabels = useRelativeLabels;
     this.local = new LocalInputs(session, filter);
     this.session = session;
     this.files = session.files();
@@ -112,27 +112,27 @@ public final class RunInputs {
   /// @param words the input arguments
   /// @param choices the program's own argument values, which are suggested if the first input isn't
   ///   a file
-  /// @param emptyFolders whether the job builds an archive, in which case empty local folders are
+  /// @param buildsArchive whether the job builds an archive, in which case empty local folders are
   ///   inputs too
-  void check(List<String> words, List<String> choices, boolean emptyFolders) {
-    checked.addAll(words);
-    archives = emptyFolders;
+  void check(List<String> words, List<String> choices, boolean buildsArchive) {
+    checkedArguments.addAll(words);
+    labelsAreArchivePaths = buildsArchive;
     for (int i = 0; i < words.size(); i++) {
-      String word = words.get(i);
-      hasUploads |= !word.startsWith(ObjectName.SCHEME);
-      if (!local(word)) {
+      String argument = words.get(i);
+      hasUploads |= !argument.startsWith(ObjectName.SCHEME);
+      if (!isLocal(argument)) {
         continue;
       }
-      if (java.nio.file.Files.isDirectory(session.path(word))) {
-        Syntax.requireText("folder", word);
-        local.addFolder(word, emptyFolders);
+      if (java.nio.file.Files.isDirectory(session.path(argument))) {
+        Syntax.requireText("folder", argument);
+        local.addFolder(argument, buildsArchive);
         continue;
       }
       try {
-        local.addFile(requireReadableFile(word).path());
+        local.addFile(requireReadableFile(argument).path());
       } catch (MillraceException e) {
         if (i == 0 && e.code() == ErrorCode.NO_SUCH_FILE && !choices.isEmpty()) {
-          throw unknownInputError(word, choices, e);
+          throw unknownInputError(argument, choices, e);
         }
         throw e;
       }
@@ -140,10 +140,10 @@ public final class RunInputs {
   }
 
   /// Records the table given with `--rows`, and the labels of its rows.
-  void checkRows(String word, List<String> rowLabels) {
+  void checkRows(String argument, List<String> rowLabels) {
     rows.addAll(rowLabels);
-    if (local(word)) {
-      local.addFile(session.path(word));
+    if (isLocal(argument)) {
+      local.addFile(session.path(argument));
     }
   }
 
@@ -157,10 +157,10 @@ public final class RunInputs {
   InputNames names() {
     InputNames all = new InputNames();
     rows.forEach(label -> all.add(label, label));
-    for (String word : checked) {
+    for (String argument : checkedArguments) {
       SelectedObjects stored =
-          word.startsWith(ObjectName.SCHEME)
-              ? SelectedObjects.of(files, ObjectName.parse(word), options, false)
+          argument.startsWith(ObjectName.SCHEME)
+              ? SelectedObjects.of(files, ObjectName.parse(argument), options, false)
               : null;
       if (stored != null && !stored.selection().single()) {
         KeySelection selection = stored.selection();
@@ -172,30 +172,32 @@ public final class RunInputs {
                 all.add(EachNames.label(selection.prefix(), item.name()), head + item.name());
               }
             });
-      } else if (local.under(word).isEmpty()) {
+      } else if (local.under(argument).isEmpty()) {
         all.add(
-            label(word),
-            local(word) ? PathNames.slashed(LocalInputs.real(session.path(word))) : word);
+            label(argument),
+            isLocal(argument)
+                ? PathNames.slashed(LocalInputs.realPath(session.path(argument)))
+                : argument);
       } else {
-        KeySelection folder = local.selection(word);
+        KeySelection folder = local.selection(argument);
         all.addSelection("", folder);
-        local.under(word).forEach(file -> all.add(file.key(), folder.name() + file.key()));
+        local.under(argument).forEach(file -> all.add(file.key(), folder.name() + file.key()));
       }
     }
     return all;
   }
 
   /// The files that were found in a checked local folder, by their paths below it.
-  Map<String, Path> filesUnder(String word) {
-    return local.under(word).stream()
+  Map<String, Path> filesUnder(String argument) {
+    return local.under(argument).stream()
         .collect(Collectors.toMap(LocalTree.Found.File::key, found -> found.file().path()));
   }
 
   /// Refuses a local folder that has files of a Delta table, but not its log.
   void requireDeltaLogs() {
     var tables = new LocalDeltaTables();
-    for (String word : checked) {
-      Map<String, Path> files = filesUnder(word);
+    for (String argument : checkedArguments) {
+      Map<String, Path> files = filesUnder(argument);
       tables.requireLogs(files, files.keySet());
     }
   }
@@ -211,13 +213,13 @@ public final class RunInputs {
       return;
     }
     Set<String> known = new HashSet<>(labels);
-    for (String word : checked.stream().filter(RunInputs::local).toList()) {
-      boolean single = local.under(word).isEmpty();
-      String folder = single ? CompanionRule.folderOf(word) : word + "/";
+    for (String argument : checkedArguments.stream().filter(RunInputs::isLocal).toList()) {
+      boolean single = local.under(argument).isEmpty();
+      String folder = single ? CompanionRule.folderOf(argument) : argument + "/";
       Stream<String> named =
           single
-              ? Stream.of(label(word))
-              : local.under(word).stream().map(LocalTree.Found.File::key);
+              ? Stream.of(label(argument))
+              : local.under(argument).stream().map(LocalTree.Found.File::key);
       for (String label : named.flatMap(it -> companions.of(it).stream()).toList()) {
         if (SpecialFiles.isFile(session.path(folder + label)) && known.add(label)) {
           addInput(store(folder + label), label);
@@ -226,47 +228,50 @@ public final class RunInputs {
     }
   }
 
-  private String label(String word) {
-    return each ? word.substring(word.lastIndexOf('/') + 1) : word;
+  private String label(String argument) {
+    return useRelativeLabels ? argument.substring(argument.lastIndexOf('/') + 1) : argument;
   }
 
   private static MillraceException unknownInputError(
-      String word, List<String> choices, MillraceException cause) {
+      String argument, List<String> choices, MillraceException cause) {
     return new MillraceException(
         ErrorCode.NO_SUCH_FILE,
-        word
+        argument
             + ": neither a file nor one of "
             + String.join(", ", choices)
             + ": "
-            + SpellingSuggestion.of(word, choices)
+            + SpellingSuggestion.of(argument, choices)
                 .map(near -> "did you mean '" + near + "'?")
                 .orElse("check the name"),
         cause);
   }
 
-  private static boolean local(String word) {
-    return !word.equals("-") && !word.startsWith(ObjectName.SCHEME);
+  private static boolean isLocal(String argument) {
+    return !argument.equals("-") && !argument.startsWith(ObjectName.SCHEME);
   }
 
-  private LocalFile requireReadableFile(String word) {
-    if (RawText.isIn(word)) {
+  private LocalFile requireReadableFile(String argument) {
+    if (RawText.isIn(argument)) {
       throw MillraceException.invalid(
           "%s: its name is not valid UTF-8, so it can't be recorded as an input: rename it, or pipe it to standard input with '-'"
-              .formatted(word));
+              .formatted(argument));
     }
     try {
-      LocalFile file = LocalFile.at(session.path(word));
+      LocalFile file = LocalFile.at(session.path(argument));
       if (!java.nio.file.Files.isReadable(file.path())) {
         throw new MillraceException(
             ErrorCode.ACCESS_DENIED,
-            word + ": permission denied: change its permissions or run as its owner");
+            argument + ": permission denied: change its permissions or run as its owner");
       }
       return file;
     } catch (MillraceException e) {
-      if (e.code() == ErrorCode.NO_SUCH_FILE && word.contains("/")) {
+      if (e.code() == ErrorCode.NO_SUCH_FILE && argument.contains("/")) {
         throw new MillraceException(
             e.code(),
-            word + ": no such file: check the name, or write mr://" + word + " for a stored object",
+            argument
+                + ": no such file: check the name, or write mr://"
+                + argument
+                + " for a stored object",
             e);
       }
       throw e;
@@ -275,30 +280,31 @@ public final class RunInputs {
 
   /// Adds the inputs for one argument: a stored file, a prefix that the node expands, a local file
   /// or folder, or `-` for standard input. Local data is uploaded first.
-  void add(String word) {
-    if (word.startsWith(ObjectName.SCHEME)) {
-      ObjectName name = ObjectName.parse(word);
+  void add(String argument) {
+    if (argument.startsWith(ObjectName.SCHEME)) {
+      ObjectName name = ObjectName.parse(argument);
       SelectedObjects selected = SelectedObjects.of(files, name, options, false);
       if (selected.selection().single()) {
         ObjectRef current = name.ref(Optional.empty());
-        addInput(hasUploads ? files.stat(current).ref() : current, label(word));
+        addInput(hasUploads ? files.stat(current).ref() : current, label(argument));
       } else {
         prefixes.add(prefix(selected));
       }
       return;
     }
     try (Progress progress = session.progress("store", false)) {
-      if (local.under(word).isEmpty()) {
-        ObjectInfo stored = word.equals("-") ? storeInput(progress) : storeFile(word, progress);
-        addInput(stored.ref(), label(word));
+      if (local.under(argument).isEmpty()) {
+        ObjectInfo stored =
+            argument.equals("-") ? storeInput(progress) : storeFile(argument, progress);
+        addInput(stored.ref(), label(argument));
       } else {
-        addFolder(word, progress);
+        addFolder(argument, progress);
       }
     }
   }
 
-  private void addFolder(String word, Progress progress) {
-    List<LocalTree.Found.File> found = local.under(word);
+  private void addFolder(String argument, Progress progress) {
+    List<LocalTree.Found.File> found = local.under(argument);
     Map<String, ObjectRef> stored = new ConcurrentHashMap<>();
     long total = found.stream().mapToLong(one -> one.file().sizeBytes()).sum();
     long started = 0;
@@ -311,12 +317,12 @@ public final class RunInputs {
       }
       parallel.finish();
     }
-    String head = each ? "" : word.endsWith("/") ? word : word + "/";
+    String head = useRelativeLabels ? "" : argument.endsWith("/") ? argument : argument + "/";
     found.forEach(one -> addInput(Objects.requireNonNull(stored.get(one.key())), head + one.key()));
-    if (!local.emptyUnder(word).isEmpty()) {
+    if (!local.emptyUnder(argument).isEmpty()) {
       var marker = Files.PutRequest.of(BucketName.INPUTS, new ObjectKey("folder-" + nonce()));
       ObjectRef empty = files.put(marker, InputStream.nullInputStream()).ref();
-      local.emptyUnder(word).forEach(path -> addInput(empty, head + path));
+      local.emptyUnder(argument).forEach(path -> addInput(empty, head + path));
     }
   }
 
@@ -340,7 +346,7 @@ public final class RunInputs {
 
   private void addInput(ObjectRef ref, String label) {
     refs.add(ref);
-    labels.add(archives ? session.terminal().paths().withoutDrive(label) : label);
+    labels.add(labelsAreArchivePaths ? session.terminal().paths().withoutDrive(label) : label);
   }
 
   private ObjectInfo storeInput(Progress progress) {
@@ -352,22 +358,22 @@ public final class RunInputs {
             bytes -> progress.at(bytes, -1, ""));
   }
 
-  private ObjectInfo storeFile(String word, Progress progress) {
-    LocalFile file = requireReadableFile(word);
+  private ObjectInfo storeFile(String argument, Progress progress) {
+    LocalFile file = requireReadableFile(argument);
     long total = file.expectedBytes().orElse(-1L);
     return store(file, bytes -> progress.at(bytes, total, ""));
   }
 
   private ObjectInfo store(LocalFile file, LongConsumer sent) {
     ObjectKey key = key(file);
-    ObjectInfo known = file.regular() ? known(key).orElse(null) : null;
+    ObjectInfo known = file.regular() ? findUploaded(key).orElse(null) : null;
     if (known != null && known.sizeBytes() == file.sizeBytes() && !files.isLost(known.ref())) {
       return known;
     }
     return new Uploads(session, false).fileOrFail(file, BucketName.INPUTS, key, sent);
   }
 
-  private Optional<ObjectInfo> known(ObjectKey key) {
+  private Optional<ObjectInfo> findUploaded(ObjectKey key) {
     return Failures.emptyOn(
         Set.of(ErrorCode.NO_SUCH_KEY, ErrorCode.NO_SUCH_BUCKET),
         () -> files.stat(ObjectRef.current(BucketName.INPUTS, key)));
@@ -393,13 +399,13 @@ public final class RunInputs {
       // Without a change time, only the content reveals a replacement with the same size and time.
       identity = FileDigest.md5(file, session.stop());
     }
-    boolean settled = Clock.system().currentMillis() - changed.toMillis() > RACY_MILLIS;
+    boolean timestampIsReliable = Clock.system().currentMillis() - changed.toMillis() > RACY_MILLIS;
     MessageDigest digest = Digests.sha256();
     digest.update(path.toString().getBytes(UTF_8));
     String state = "\0" + file.sizeBytes() + " " + file.modified() + " " + changed + " " + identity;
     digest.update(state.getBytes(UTF_8));
     String id = Text.hex(digest.digest());
-    return UploadedInputKey.of(settled ? id : id + "-" + nonce(), path);
+    return UploadedInputKey.of(timestampIsReliable ? id : id + "-" + nonce(), path);
   }
 
   private static String nonce() {

@@ -27,7 +27,7 @@ final class RunNotices {
             session.printNotice(
                 "reused the results of job %s for unchanged inputs: use --fresh to recompute them"
                     .formatted(from)));
-    if (isAuto(asked) && !isAuto(job.spec().program())) {
+    if (splitsAutomatically(asked) && !splitsAutomatically(job.spec().program())) {
       session.printNotice(
           "all inputs are split at line breaks until you run 'millrace upgrade finish': add --split whole if your data isn't line-based");
     }
@@ -35,7 +35,7 @@ final class RunNotices {
 
   /// Warns if `compress` joins several inputs into one stream, which is probably not what the user
   /// wanted.
-  static void ofFormat(JobRequest request, JobInfo job, Session session) {
+  static void warnIfCompressJoinsInputs(JobRequest request, JobInfo job, Session session) {
     if (request.program() instanceof Program.Instruction program
         && program.name().equals("compress")
         && !program.settings().each()
@@ -48,11 +48,11 @@ final class RunNotices {
   }
 
   /// Prints the job's notes that haven't been printed yet, such as how its inputs were split.
-  static void notes(JobProgress job, List<String> printed, Session session) {
+  static void printNewNotes(JobProgress job, List<String> printed, Session session) {
     job.notes().stream().filter(note -> !printed.contains(note)).forEach(session::printNotice);
   }
 
-  private static boolean isAuto(Program program) {
+  private static boolean splitsAutomatically(Program program) {
     return !program.withoutAutoCut().equals(program);
   }
 }

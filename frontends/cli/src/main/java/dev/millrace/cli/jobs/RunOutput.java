@@ -35,39 +35,42 @@ interface RunOutput extends AutoCloseable {
 
   /// Returns the stored folder for a result that consists of files, or throws a usage error if `-o`
   /// isn't one.
-  static ObjectName folder(Optional<String> typed) {
-    if (typed.isPresent() && typed.get().startsWith(ObjectName.SCHEME)) {
-      ObjectName name = ObjectName.parse(typed.get());
+  static ObjectName folder(Optional<String> outputOption) {
+    if (outputOption.isPresent() && outputOption.get().startsWith(ObjectName.SCHEME)) {
+      ObjectName name = ObjectName.parse(outputOption.get());
       if (name.folder() && name.path().length() > 1) {
         return name;
       }
     }
     throw new UsageException(
         "the result consists of files"
-            + typed.map(place -> ", and '" + Text.printable(place) + "' can't hold them").orElse("")
+            + outputOption
+                .map(place -> ", and '" + Text.printable(place) + "' can't hold them")
+                .orElse("")
             + ": specify an output folder with -o mr://BUCKET/PREFIX/");
   }
 
   /// Opens the destination given with `-o`, before anything is uploaded or run.
   ///
-  /// @param files whether the result is a set of files
-  static RunOutput open(Optional<String> typed, boolean files, Session session) {
-    if (files) {
-      return new Published(folder(typed));
+  /// @param resultIsFiles whether the result is a set of files
+  static RunOutput open(Optional<String> outputOption, boolean resultIsFiles, Session session) {
+    if (resultIsFiles) {
+      return new Published(folder(outputOption));
     }
-    if (typed.isEmpty() || typed.get().equals("-")) {
-      return new Standard(typed.isEmpty() ? session.outForText("the result") : session.out());
+    if (outputOption.isEmpty() || outputOption.get().equals("-")) {
+      return new Standard(
+          outputOption.isEmpty() ? session.outForText("the result") : session.out());
     }
-    if (typed.get().startsWith(ObjectName.SCHEME)) {
-      ObjectName name = ObjectName.parse(typed.get());
+    if (outputOption.get().startsWith(ObjectName.SCHEME)) {
+      ObjectName name = ObjectName.parse(outputOption.get());
       if (name.folder()) {
         throw new UsageException(
             "the result is a single file, but '%s' is a folder: add a file name"
-                .formatted(typed.get()));
+                .formatted(outputOption.get()));
       }
       return new Published(name);
     }
-    Path target = session.outputPath(typed.get());
+    Path target = session.outputPath(outputOption.get());
     if (SpecialFiles.isStandardOutput(target)) {
       return new Standard(session.out());
     }
@@ -79,7 +82,7 @@ interface RunOutput extends AutoCloseable {
     @Override
     public void receive(Jobs jobs, JobId id, Session session) {
       // Flush each part, so that the user or the next program sees it as soon as it arrives.
-      pass(
+      streamResult(
           jobs,
           id,
           new WatchedOutput("standard output", out, session.stop(), _ -> session.flush()));
@@ -92,7 +95,7 @@ interface RunOutput extends AutoCloseable {
   record Local(Path target, AtomicFile file, boolean replace) implements RunOutput {
     @Override
     public void receive(Jobs jobs, JobId id, Session session) {
-      pass(jobs, id, new WatchedOutput(target, file, session.stop(), _ -> {}));
+      streamResult(jobs, id, new WatchedOutput(target, file, session.stop(), _ -> {}));
       session.stop().check();
       if (!replace) {
         NoClobber.requireAbsent(target);
@@ -132,7 +135,7 @@ interface RunOutput extends AutoCloseable {
     }
   }
 
-  private static void pass(Jobs jobs, JobId id, WatchedOutput sink) {
+  private static void streamResult(Jobs jobs, JobId id, WatchedOutput sink) {
     try {
       jobs.output(id, sink);
     } catch (MillraceException e) {

@@ -47,9 +47,9 @@ final class RunSubmission {
   }
 
   void run(JobRequest request, RunOutput sink) {
-    JobProgress begun;
+    JobProgress submitted;
     try {
-      begun = submit(request);
+      submitted = submit(request);
     } catch (MillraceException e) {
       if (e.code() != ErrorCode.TOO_LARGE || !request.program().settings().each()) {
         throw e;
@@ -64,7 +64,7 @@ final class RunSubmission {
       }
       return;
     }
-    JobProgress last = finish(request, begun, sink);
+    JobProgress last = awaitUnlessDetached(request, submitted, sink);
     if (json) {
       session.printJson(JsonViews.job(last));
     }
@@ -82,7 +82,8 @@ final class RunSubmission {
     for (int i = 0; i < batches.size(); i++) {
       JobRequest batch = batches.get(i);
       try {
-        succeeded.add(finish(batch, submit(batch), i == batches.size() - 1 ? sink : stored));
+        succeeded.add(
+            awaitUnlessDetached(batch, submit(batch), i == batches.size() - 1 ? sink : stored));
       } catch (MillraceException e) {
         if (e.code() != ErrorCode.JOB_FAILED) {
           throw e;
@@ -115,39 +116,40 @@ final class RunSubmission {
           "--prune hasn't removed anything yet: run the command again after these jobs finish");
     } else if (!(sink instanceof EachOutputs)) {
       JobRequest rest = whole.with(whole.program(), JobRequest.Reuse.ALLOWED);
-      finish(rest, submit(rest), sink);
+      awaitUnlessDetached(rest, submit(rest), sink);
     }
   }
 
   private JobProgress submit(JobRequest request) {
     session.stop().check();
-    JobProgress begun = jobs.submit(request);
-    rows.ifPresent(table -> table.note(begun.job().id(), session));
-    RunNotices.atStart(request.program(), begun.job(), session);
-    RunNotices.ofFormat(request, begun.job(), session);
-    RunNotices.notes(begun, List.of(), session);
-    return begun;
+    JobProgress submitted = jobs.submit(request);
+    rows.ifPresent(table -> table.recordSource(submitted.job().id(), session));
+    RunNotices.atStart(request.program(), submitted.job(), session);
+    RunNotices.warnIfCompressJoinsInputs(request, submitted.job(), session);
+    RunNotices.printNewNotes(submitted, List.of(), session);
+    return submitted;
   }
 
   /// Waits for a job to end, unless `--detach` is given.
   ///
   /// @return the most recently fetched progress, which isn't necessarily the final one
-  private JobProgress finish(JobRequest request, JobProgress begun, RunOutput sink) {
-    JobId id = begun.job().id();
+  private JobProgress awaitUnlessDetached(
+      JobRequest request, JobProgress submitted, RunOutput sink) {
+    JobId id = submitted.job().id();
     if (detach) {
       if (!json) {
         session.line(id.toString());
       }
-      return begun;
+      return submitted;
     }
     follow(id, sink);
     boolean volunteers = request.options().volunteers().wanted();
     boolean mayHaveNotes = request.program().startsProcesses() || request.outputKey().isPresent();
     if (!json && !volunteers && !mayHaveNotes) {
-      return begun;
+      return submitted;
     }
     JobProgress ended = jobs.progress(id);
-    RunNotices.notes(ended, begun.notes(), session);
+    RunNotices.printNewNotes(ended, submitted.notes(), session);
     if (volunteers) {
       ended.volunteers().ifPresent(work -> session.printNotice(work.describe()));
     }

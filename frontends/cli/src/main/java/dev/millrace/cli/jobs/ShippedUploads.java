@@ -41,7 +41,7 @@ import java.util.zip.ZipOutputStream;
 /// already stored isn't sent again.
 final class ShippedUploads {
   private static final int BUFFER_BYTES = 1 << 16;
-  private static final LocalDateTime NO_TIME = LocalDateTime.of(2000, 1, 1, 0, 0);
+  private static final LocalDateTime FIXED_ENTRY_TIME = LocalDateTime.of(2000, 1, 1, 0, 0);
 
   private final Session session;
 
@@ -93,7 +93,7 @@ final class ShippedUploads {
       for (LocalTree.Found.File one : files) {
         session.stop().check();
         ZipEntry entry = new ZipEntry(one.key());
-        entry.setTimeLocal(NO_TIME);
+        entry.setTimeLocal(FIXED_ENTRY_TIME);
         zip.putNextEntry(entry);
         Files.copy(one.file().path(), zip);
       }
@@ -106,7 +106,7 @@ final class ShippedUploads {
   }
 
   private Shipped ship(String name, String sha256, long sizeBytes, Upload upload) {
-    return new Shipped(name, stored(new ObjectKey(sha256), sizeBytes, upload).ref());
+    return new Shipped(name, uploadIfMissing(new ObjectKey(sha256), sizeBytes, upload).ref());
   }
 
   private static String name(Path path) {
@@ -114,7 +114,7 @@ final class ShippedUploads {
     return name == null ? path.toString() : PathNames.lastName(path);
   }
 
-  private ObjectInfo stored(ObjectKey key, long sizeBytes, Upload upload) {
+  private ObjectInfo uploadIfMissing(ObjectKey key, long sizeBytes, Upload upload) {
     ObjectRef name = ObjectRef.current(BucketName.PROGRAMS, key);
     Optional<ObjectInfo> known =
         Failures.emptyOn(ErrorCode.NO_SUCH_KEY, () -> session.files().stat(name));

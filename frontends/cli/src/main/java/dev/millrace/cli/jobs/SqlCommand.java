@@ -87,12 +87,12 @@ public final class SqlCommand implements Command {
     var query =
         new Query(
             QueryUploads.throughDeltaTables(
-                QueryUploads.withSlashes(text(arguments, session), session), session),
+                QueryUploads.withSlashes(readQuery(arguments, session), session), session),
             format,
             UsageException.parsing(() -> new Answers(arguments.values("--answer"))),
             flags(arguments, format),
             List.of());
-    JobOptions options = new ExecutableOptions(arguments).options(Query.USUAL_LIMITS);
+    JobOptions options = new ExecutableOptions(arguments).options(Query.DEFAULT_LIMITS);
     var uploads =
         new QueryUploads(
             query.text().names(),
@@ -156,7 +156,7 @@ public final class SqlCommand implements Command {
     return named.orElse(ResultFormat.TABLE);
   }
 
-  private static String text(Arguments arguments, Session session) {
+  private static String readQuery(Arguments arguments, Session session) {
     Optional<String> file = arguments.value("--file");
     if (file.isPresent() != arguments.words().isEmpty()) {
       throw new UsageException(

@@ -62,36 +62,36 @@ public final class VerifyCommand implements Command {
     JobResultFile resultFile = JobResultFile.find(arguments, session);
     Explanation from = resultFile.explain(session, 0);
     Optional<Provenance> recorded = from.computed().provenance();
-    Optional<String> file = file(resultFile, from.job());
+    Optional<String> file = pathInResult(resultFile, from.job());
     Files files = session.files();
-    JobInfo again = runAgain(resultFile, session);
-    String before;
-    Optional<String> now;
+    JobInfo rerun = runAgain(resultFile, session);
+    String storedSha256;
+    Optional<String> rerunSha256;
     int replaced;
     try {
-      before = sha256(files, resultFile.version().ref(), session);
-      ObjectRef made = temporary(again, file);
-      now = Failures.emptyOn(ErrorCode.NO_SUCH_KEY, () -> sha256(files, made, session));
-      replaced = replace ? replace(resultFile, from.job(), again, files) : 0;
+      storedSha256 = sha256(files, resultFile.version().ref(), session);
+      ObjectRef made = rerunOutput(rerun, file);
+      rerunSha256 = Failures.emptyOn(ErrorCode.NO_SUCH_KEY, () -> sha256(files, made, session));
+      replaced = replace ? replace(resultFile, from.job(), rerun, files) : 0;
     } finally {
-      remove(again, files);
+      remove(rerun, files);
     }
-    boolean equal = now.equals(Optional.of(before));
-    if (!equal && (!replace || now.isEmpty())) {
+    boolean equal = rerunSha256.equals(Optional.of(storedSha256));
+    if (!equal && (!replace || rerunSha256.isEmpty())) {
       session.status(ExitStatus.FAILED);
     }
-    boolean changed =
+    boolean programChanged =
         recorded.isPresent()
-            && again.provenance().isPresent()
-            && !recorded.get().program().equals(again.provenance().get().program());
+            && rerun.provenance().isPresent()
+            && !recorded.get().program().equals(rerun.provenance().get().program());
     String name = resultFile.version().bucket() + "/" + resultFile.version().key();
     Map<String, @Nullable Object> fields = JsonViews.ref(resultFile.version().ref());
     fields.put("equal", equal);
-    fields.put("sha256", before);
-    fields.put("sha256Again", now.orElse(null));
+    fields.put("sha256", storedSha256);
+    fields.put("sha256Again", rerunSha256.orElse(null));
     fields.put("job", resultFile.job().toString());
-    fields.put("jobAgain", again.id().toString());
-    fields.put("programChanged", changed);
+    fields.put("jobAgain", rerun.id().toString());
+    fields.put("programChanged", programChanged);
     if (replace) {
       fields.put("replaced", replaced);
     }
@@ -99,10 +99,10 @@ public final class VerifyCommand implements Command {
         fields,
         Printable.of(name)
             + (equal
-                ? ": equal, the new run has the same SHA-256 " + before
+                ? ": equal, the new run has the same SHA-256 " + storedSha256
                 : ": different, its SHA-256 is %s, and that of the new run is %s"
-                    .formatted(before, now.orElse("missing")))
-            + (changed ? "; the program's version has changed" : "")
+                    .formatted(storedSha256, rerunSha256.orElse("missing")))
+            + (programChanged ? "; the program's version has changed" : "")
             + (replace ? "; replaced " + Printable.count(replaced, "file") : ""));
   }
 
@@ -111,15 +111,15 @@ public final class VerifyCommand implements Command {
   /// else is left alone.
   ///
   /// @return the number of files replaced
-  private static int replace(JobResultFile resultFile, JobInfo job, JobInfo again, Files files) {
-    if (again.files().isEmpty()) {
+  private static int replace(JobResultFile resultFile, JobInfo job, JobInfo rerun, Files files) {
+    if (rerun.files().isEmpty()) {
       ObjectRef target =
           ObjectRef.current(resultFile.version().bucket(), resultFile.version().key());
-      return replace(temporary(again, Optional.empty()), target, resultFile.job(), files) ? 1 : 0;
+      return replace(rerunOutput(rerun, Optional.empty()), target, resultFile.job(), files) ? 1 : 0;
     }
     int replaced = 0;
-    for (ObjectRef source : filesOf(again, files)) {
-      String name = source.key().value().substring(again.spec().outputKey().value().length());
+    for (ObjectRef source : filesOf(rerun, files)) {
+      String name = source.key().value().substring(rerun.spec().outputKey().value().length());
       var key = new ObjectKey(job.spec().outputKey() + name);
       ObjectRef target = ObjectRef.current(job.spec().outputBucket(), key);
       replaced += replace(source, target, resultFile.job(), files) ? 1 : 0;
@@ -138,7 +138,7 @@ public final class VerifyCommand implements Command {
   }
 
   /// Returns the file's path within its job's result, or empty if the result is a single object.
-  private static Optional<String> file(JobResultFile resultFile, JobInfo job) {
+  private static Optional<String> pathInResult(JobResultFile resultFile, JobInfo job) {
     if (job.files().isEmpty() && !job.spec().program().settings().each()) {
       return Optional.empty();
     }
@@ -155,24 +155,24 @@ public final class VerifyCommand implements Command {
                 Text.printable(job.spec().outputBucket() + "/" + folder)));
   }
 
-  private static ObjectRef temporary(JobInfo again, Optional<String> file) {
-    ObjectKey key = again.spec().outputKey();
+  private static ObjectRef rerunOutput(JobInfo rerun, Optional<String> file) {
+    ObjectKey key = rerun.spec().outputKey();
     return file.isPresent()
-        ? ObjectRef.current(again.spec().outputBucket(), new ObjectKey(key + "/" + file.get()))
-        : new ObjectRef(again.spec().outputBucket(), key, again.output());
+        ? ObjectRef.current(rerun.spec().outputBucket(), new ObjectKey(key + "/" + file.get()))
+        : new ObjectRef(rerun.spec().outputBucket(), key, rerun.output());
   }
 
-  private static void remove(JobInfo again, Files files) {
-    if (again.files().isEmpty()) {
-      files.destroy(temporary(again, Optional.empty()));
+  private static void remove(JobInfo rerun, Files files) {
+    if (rerun.files().isEmpty()) {
+      files.destroy(rerunOutput(rerun, Optional.empty()));
       return;
     }
-    filesOf(again, files).forEach(files::destroy);
+    filesOf(rerun, files).forEach(files::destroy);
   }
 
-  private static List<ObjectRef> filesOf(JobInfo again, Files files) {
-    BucketName bucket = again.spec().outputBucket();
-    return StoredListing.all(files, bucket, again.spec().outputKey() + "/").stream()
+  private static List<ObjectRef> filesOf(JobInfo rerun, Files files) {
+    BucketName bucket = rerun.spec().outputBucket();
+    return StoredListing.all(files, bucket, rerun.spec().outputKey() + "/").stream()
         .map(item -> item.listed().orElseThrow().in(bucket))
         .toList();
   }
@@ -183,9 +183,9 @@ public final class VerifyCommand implements Command {
     try {
       started = jobs.again(resultFile.job());
     } catch (MillraceException e) {
-      throw e.code() == ErrorCode.NO_SUCH_JOB ? resultFile.forgotten(e) : e;
+      throw e.code() == ErrorCode.NO_SUCH_JOB ? resultFile.missingRecordError(e) : e;
     }
-    RunNotices.notes(started, List.of(), session);
+    RunNotices.printNewNotes(started, List.of(), session);
     JobId id = started.job().id();
     JobProgress progress = started;
     try (Terminal.Registration _ = JobWatch.cancelOnInterrupt(id, session);

@@ -32,7 +32,7 @@ import java.util.function.Predicate;
 /// stored in Millrace's data directory (the home), because a file in the output folder would become
 /// an input of the next command that reads that folder. Not thread-safe.
 final class WrittenFiles {
-  private static final String LISTS = "outputs";
+  private static final String MANIFEST_FOLDER = "outputs";
   private static final String SEPARATOR = "\0";
 
   /// An entry of the manifest.
@@ -44,8 +44,8 @@ final class WrittenFiles {
   record Written(String path, String md5, String output, String input) {}
 
   private final Path folder;
-  private final Path lists;
-  private final Path list;
+  private final Path manifestFolder;
+  private final Path manifestFile;
   private final Session session;
   private final Map<String, Written> files = new TreeMap<>();
 
@@ -53,16 +53,18 @@ final class WrittenFiles {
   WrittenFiles(Path folder, Session session) {
     this.folder = folder;
     this.session = session;
-    this.lists = session.home().resolve(LISTS);
-    this.list = lists.resolve(Text.hex(Digests.sha256().digest(folder.toString().getBytes(UTF_8))));
-    if (Files.exists(list)) {
+    this.manifestFolder = session.home().resolve(MANIFEST_FOLDER);
+    this.manifestFile =
+        manifestFolder.resolve(
+            Text.hex(Digests.sha256().digest(folder.toString().getBytes(UTF_8))));
+    if (Files.exists(manifestFile)) {
       load();
     }
   }
 
   private void load() {
     Properties saved = new Properties();
-    try (InputStream in = Files.newInputStream(list)) {
+    try (InputStream in = Files.newInputStream(manifestFile)) {
       saved.load(in);
     } catch (IOException | IllegalArgumentException e) {
       warn("read", e);
@@ -83,11 +85,11 @@ final class WrittenFiles {
     }
     try {
       // house: it becomes the list by a rename
-      Path next = Files.createTempFile(Files.createDirectories(lists), "next", "");
+      Path next = Files.createTempFile(Files.createDirectories(manifestFolder), "next", "");
       try (OutputStream out = Files.newOutputStream(next)) {
         saved.store(out, folder.toString());
       }
-      Files.move(next, list, StandardCopyOption.ATOMIC_MOVE);
+      Files.move(next, manifestFile, StandardCopyOption.ATOMIC_MOVE);
     } catch (IOException e) {
       warn("written", e);
     }
@@ -96,7 +98,8 @@ final class WrittenFiles {
   private void warn(String verb, Exception cause) {
     session.printNotice(
         "%s: the output manifest can't be %s (%s): remove outdated files from %s yourself"
-            .formatted(PathNames.shown(list), verb, cause.getMessage(), PathNames.shown(folder)));
+            .formatted(
+                PathNames.shown(manifestFile), verb, cause.getMessage(), PathNames.shown(folder)));
   }
 
   void add(Written file) {
@@ -110,11 +113,11 @@ final class WrittenFiles {
     files
         .values()
         .removeIf(
-            file -> selected.test(file) && !Files.exists(place(file), LinkOption.NOFOLLOW_LINKS));
+            file -> selected.test(file) && !Files.exists(pathOf(file), LinkOption.NOFOLLOW_LINKS));
     return files.values().stream().filter(selected).toList();
   }
 
-  Path place(Written file) {
+  Path pathOf(Written file) {
     return PathNames.parse(folder, file.path());
   }
 
@@ -122,24 +125,24 @@ final class WrittenFiles {
   ///
   /// @return whether it was removed
   boolean remove(Written file) {
-    Path place = place(file);
+    Path localPath = pathOf(file);
     files.remove(file.path());
-    if (!SpecialFiles.isFile(place)
-        || !LocalInputs.real(place).equals(place)
-        || !FileDigest.md5(LocalFile.at(place), session.stop()).equals(file.md5())) {
+    if (!SpecialFiles.isFile(localPath)
+        || !LocalInputs.realPath(localPath).equals(localPath)
+        || !FileDigest.md5(LocalFile.at(localPath), session.stop()).equals(file.md5())) {
       session.printNotice(
-          Printable.of(PathNames.shown(place))
+          Printable.of(PathNames.shown(localPath))
               + ": it is no longer an output, but was kept because it has been modified");
       return false;
     }
     try {
-      for (Path path = place; path != null && !path.equals(folder); path = path.getParent()) {
+      for (Path path = localPath; path != null && !path.equals(folder); path = path.getParent()) {
         Files.delete(path);
       }
     } catch (DirectoryNotEmptyException _) {
       // This folder holds other files, so it and its parents stay.
     } catch (IOException e) {
-      throw LocalErrors.writing(place, e);
+      throw LocalErrors.writing(localPath, e);
     }
     return true;
   }

@@ -43,47 +43,53 @@ public final class AtomicFile implements AutoCloseable {
   /// Starts writing a file. Fails with ACCESS_DENIED, READ_ONLY or DISK_FULL; with NO_SUCH_FILE if
   /// its folder is missing; and with INVALID_ARGUMENT if the path is a folder or is inside one of
   /// Millrace's own data directories.
-  public static AtomicFile create(Path wanted) {
-    return create(wanted, FileAttributes.NONE);
+  public static AtomicFile create(Path requestedPath) {
+    return create(requestedPath, FileAttributes.NONE);
   }
 
   /// Starts writing a file, and restores the modification time, permissions and sparseness given in
   /// `attributes`. If the path is a symbolic link, the link's target is written. Fails as
   /// `create(Path)` does.
-  public static AtomicFile create(Path wanted, FileAttributes attributes) {
+  public static AtomicFile create(Path requestedPath, FileAttributes attributes) {
     Optional<String> problem =
-        Platform.of(wanted).nameProblem(String.valueOf(wanted.normalize().getFileName()));
+        Platform.of(requestedPath)
+            .nameProblem(String.valueOf(requestedPath.normalize().getFileName()));
     if (problem.isPresent()) {
       throw MillraceException.invalid(
-          wanted + ": " + problem.get() + ": choose another name, or redirect standard output");
+          requestedPath
+              + ": "
+              + problem.get()
+              + ": choose another name, or redirect standard output");
     }
     try {
-      if (SpecialFiles.isDescriptor(wanted) || isSpecial(wanted)) {
-        return new AtomicFile(wanted, null, SpecialFiles.append(wanted), FileAttributes.NONE);
+      if (SpecialFiles.isDescriptor(requestedPath) || isSpecial(requestedPath)) {
+        return new AtomicFile(
+            requestedPath, null, SpecialFiles.append(requestedPath), FileAttributes.NONE);
       }
-      DataFolderGuard.require(wanted);
-      DataFolderGuard.requireName(wanted);
-      Path target = Files.exists(wanted) ? wanted.toRealPath() : wanted;
+      DataFolderGuard.require(requestedPath);
+      DataFolderGuard.requireName(requestedPath);
+      Path target = Files.exists(requestedPath) ? requestedPath.toRealPath() : requestedPath;
       PartFiles.clean(PartFiles.folder(target));
-      return create(wanted, target, attributes);
+      return create(requestedPath, target, attributes);
     } catch (IOException e) {
-      throw writeFailure(wanted, e);
+      throw writeFailure(requestedPath, e);
     }
   }
 
   /// Starts writing a file that replaces whatever is at the path. A symbolic link is itself
   /// replaced, and its target is left unchanged. The caller must already have removed stale
   /// temporary files from the folder.
-  public static AtomicFile replace(Path wanted, FileAttributes attributes) {
-    return create(wanted, wanted, attributes);
+  public static AtomicFile replace(Path requestedPath, FileAttributes attributes) {
+    return create(requestedPath, requestedPath, attributes);
   }
 
-  private static AtomicFile create(Path wanted, Path target, FileAttributes attributes) {
+  private static AtomicFile create(Path requestedPath, Path target, FileAttributes attributes) {
     try {
       if (Files.exists(target, LinkOption.NOFOLLOW_LINKS) && !Files.isSymbolicLink(target)) {
         if (Files.isDirectory(target, LinkOption.NOFOLLOW_LINKS)) {
           throw MillraceException.invalid(
-              PathNames.shown(wanted) + ": it is a folder, not a file: specify a file in it");
+              PathNames.shown(requestedPath)
+                  + ": it is a folder, not a file: specify a file in it");
         }
         if (isSpecial(target)) {
           return new AtomicFile(target, null, SpecialFiles.append(target), FileAttributes.NONE);
@@ -95,18 +101,18 @@ public final class AtomicFile implements AutoCloseable {
       }
       return startTemporary(target, attributes);
     } catch (IOException e) {
-      throw writeFailure(wanted, e);
+      throw writeFailure(requestedPath, e);
     }
   }
 
   // Whether the path is a special file, such as a pipe or device. Links such as /dev/stdout are
   // followed.
-  private static boolean isSpecial(Path wanted) throws IOException {
-    if (!Files.exists(wanted)) {
+  private static boolean isSpecial(Path requestedPath) throws IOException {
+    if (!Files.exists(requestedPath)) {
       return false;
     }
-    BasicFileAttributes attributes = Files.readAttributes(wanted, BasicFileAttributes.class);
-    return !attributes.isDirectory() && !SpecialFiles.isFile(wanted, attributes);
+    BasicFileAttributes attributes = Files.readAttributes(requestedPath, BasicFileAttributes.class);
+    return !attributes.isDirectory() && !SpecialFiles.isFile(requestedPath, attributes);
   }
 
   private static AtomicFile startTemporary(Path target, FileAttributes attributes)
@@ -129,12 +135,12 @@ public final class AtomicFile implements AutoCloseable {
     return file;
   }
 
-  private static MillraceException writeFailure(Path wanted, IOException cause) {
-    MillraceException named = LocalErrors.writing(wanted, cause);
+  private static MillraceException writeFailure(Path requestedPath, IOException cause) {
+    MillraceException named = LocalErrors.writing(requestedPath, cause);
     if (named.code() == ErrorCode.NO_SUCH_FILE) {
       return new MillraceException(
           ErrorCode.NO_SUCH_FILE,
-          PathNames.shown(wanted) + ": its folder does not exist: create it first",
+          PathNames.shown(requestedPath) + ": its folder does not exist: create it first",
           cause);
     }
     return named;

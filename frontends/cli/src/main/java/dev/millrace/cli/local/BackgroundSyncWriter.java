@@ -14,22 +14,22 @@ import org.jspecify.annotations.Nullable;
 /// Writes a file and syncs it in the background as the bytes arrive, so that the final sync is
 /// short. Only one sync runs at a time. Not thread-safe.
 final class BackgroundSyncWriter extends BlockOutput {
-  private static final long STEP_BYTES = 16 * ByteUnits.MIB;
+  private static final long SYNC_INTERVAL_BYTES = 16 * ByteUnits.MIB;
 
   private final FileChannel channel;
   private final OutputStream stream;
   private final SparseFiles.@Nullable Writer sparse;
-  private final boolean early;
+  private final boolean canSync;
   private long unsyncedBytes;
   private @Nullable FutureTask<Boolean> inFlight;
 
-  /// @param early false for pipes and devices, which can't be synced
+  /// @param canSync false for pipes and devices, which can't be synced
   /// @param holes whether to write runs of zeros as holes (a sparse file)
-  BackgroundSyncWriter(FileChannel channel, boolean early, boolean holes) {
+  BackgroundSyncWriter(FileChannel channel, boolean canSync, boolean holes) {
     this.channel = channel;
-    this.sparse = holes && early ? new SparseFiles.Writer(channel) : null;
+    this.sparse = holes && canSync ? new SparseFiles.Writer(channel) : null;
     this.stream = sparse != null ? sparse : Channels.newOutputStream(channel);
-    this.early = early;
+    this.canSync = canSync;
   }
 
   @Override
@@ -41,7 +41,9 @@ final class BackgroundSyncWriter extends BlockOutput {
   /// Notes that `count` more bytes were written, by this process or another one.
   void written(long count) throws IOException {
     unsyncedBytes += count;
-    if (early && unsyncedBytes >= STEP_BYTES && (inFlight == null || inFlight.isDone())) {
+    if (canSync
+        && unsyncedBytes >= SYNC_INTERVAL_BYTES
+        && (inFlight == null || inFlight.isDone())) {
       await();
       unsyncedBytes = 0;
       FutureTask<Boolean> sync =

@@ -28,11 +28,11 @@ public final class DataFolderGuard {
     require(path, new DataFolders().findEnclosing(PartFiles.folder(path)));
   }
 
-  static void require(Path path, Optional<DataFolders.Found> around) {
-    if (around.isPresent()) {
+  static void require(Path path, Optional<DataFolders.Found> enclosingDataFolder) {
+    if (enclosingDataFolder.isPresent()) {
       throw MillraceException.invalid(
           "%s: skipped, because it belongs to %s: use a place outside that folder"
-              .formatted(PathNames.shown(path), around.get()));
+              .formatted(PathNames.shown(path), enclosingDataFolder.get()));
     }
   }
 }

@@ -21,7 +21,7 @@ import java.util.Set;
 /// Sets the modes (Unix permissions) and times of local files. It never sets the setuid or setgid
 /// bits, so that no one gets a file that runs as another user. See decision 19.
 final class FileModes {
-  private static final PosixFilePermission[] FROM_LEFT = PosixFilePermission.values();
+  private static final PosixFilePermission[] ALL_PERMISSIONS = PosixFilePermission.values();
 
   private FileModes() {}
 
@@ -41,10 +41,11 @@ final class FileModes {
     }
     // Set the ACL only if it differs, because setting it turns inherited entries into explicit
     // ones.
-    List<AclEntry> wanted = Files.getFileAttributeView(from, AclFileAttributeView.class).getAcl();
+    List<AclEntry> sourceAcl =
+        Files.getFileAttributeView(from, AclFileAttributeView.class).getAcl();
     AclFileAttributeView view = Files.getFileAttributeView(to, AclFileAttributeView.class);
-    if (!wanted.isEmpty() && !wanted.equals(view.getAcl())) {
-      view.setAcl(wanted);
+    if (!sourceAcl.isEmpty() && !sourceAcl.equals(view.getAcl())) {
+      view.setAcl(sourceAcl);
     }
   }
 
@@ -58,7 +59,7 @@ final class FileModes {
 
   static Set<PosixFilePermission> permissions(int bits) {
     Set<PosixFilePermission> permissions = EnumSet.noneOf(PosixFilePermission.class);
-    for (PosixFilePermission permission : FROM_LEFT) {
+    for (PosixFilePermission permission : ALL_PERMISSIONS) {
       if ((bits & bit(permission)) != 0) {
         permissions.add(permission);
       }

@@ -16,11 +16,11 @@ final class GeneratedFiles {
   /// Returns the current length of a generated file, or empty for an ordinary file, which isn't
   /// opened.
   static Optional<Long> length(Path path, long sizeBytes) {
-    boolean page =
+    boolean hasPageSize =
         sizeBytes == 4 * ByteUnits.KIB
             || sizeBytes == 16 * ByteUnits.KIB
             || sizeBytes == 64 * ByteUnits.KIB;
-    if (!page || path.toFile().getTotalSpace() > 0) {
+    if (!hasPageSize || path.toFile().getTotalSpace() > 0) {
       return Optional.empty();
     }
     try (InputStream in = Files.newInputStream(path)) {

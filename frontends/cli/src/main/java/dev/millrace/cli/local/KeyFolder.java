@@ -22,7 +22,7 @@ public final class KeyFolder {
   private final DataFolders data = new DataFolders();
   // The earlier keys that are prefixes of the current key. Only these can be files where the
   // current key needs a folder.
-  private final Deque<String> begunWith = new ArrayDeque<>();
+  private final Deque<String> earlierPrefixKeys = new ArrayDeque<>();
   private final NameCollisions collisions = new NameCollisions();
 
   /// The folder part of the previous key. It is kept as a string, because two `Path`s can be equal
@@ -51,15 +51,15 @@ public final class KeyFolder {
   /// @param key the path below the root
   /// @throws MillraceException INVALID_KEY if the key can't be a path below the root, or if an
   ///   earlier key or a local file occupies a name that must be a folder
-  public Path place(String key) {
+  public Path prepareFilePath(String key) {
     String[] names = key.split("/", -1);
     for (String name : names) {
-      refuse(key, name);
+      requireValidSegment(key, name);
     }
-    while (!begunWith.isEmpty() && !key.startsWith(begunWith.getLast())) {
-      begunWith.removeLast();
+    while (!earlierPrefixKeys.isEmpty() && !key.startsWith(earlierPrefixKeys.getLast())) {
+      earlierPrefixKeys.removeLast();
     }
-    for (String file : begunWith) {
+    for (String file : earlierPrefixKeys) {
       if (key.startsWith(file + "/")) {
         throw refused(
             key,
@@ -72,7 +72,7 @@ public final class KeyFolder {
       throw refused(key, "Millrace uses such names for temporary files: download it with -o FILE");
     }
     Path parent = parent(key, names);
-    refuseTwin(key, parent, names[names.length - 1]);
+    requireNoNameCollision(key, parent, names[names.length - 1]);
     Path target = PathNames.parse(parent, names[names.length - 1]);
     if (Files.isDirectory(target, LinkOption.NOFOLLOW_LINKS)) {
       throw refused(
@@ -81,7 +81,7 @@ public final class KeyFolder {
               + PathNames.shown(target)
               + ": download it separately with -o FILE");
     }
-    begunWith.addLast(key);
+    earlierPrefixKeys.addLast(key);
     return target;
   }
 
@@ -93,20 +93,20 @@ public final class KeyFolder {
   }
 
   /// Clears the cached check of the current folder. Call this after creating symbolic links.
-  public void lookAgain() {
+  public void forgetCheckedFolders() {
     lastPrefix = "";
   }
 
   /// Creates the folder for a key that ends with a slash. Does nothing for an empty key.
-  public void make(String key) {
+  public void createFolders(String key) {
     String[] names = key.split("/", -1);
     for (int i = 0; i < names.length - 1; i++) {
-      refuse(key, names[i]);
+      requireValidSegment(key, names[i]);
     }
-    make(key, names);
+    createFolders(key, names);
   }
 
-  private void refuse(String key, String name) {
+  private void requireValidSegment(String key, String name) {
     switch (name) {
       case "" ->
           throw refused(
@@ -123,7 +123,7 @@ public final class KeyFolder {
     }
   }
 
-  private void refuseTwin(String key, Path folder, String name) {
+  private void requireNoNameCollision(String key, Path folder, String name) {
     try {
       Optional<String> twin = collisions.claim(folder, name);
       if (twin.isPresent()) {
@@ -144,17 +144,17 @@ public final class KeyFolder {
     }
     String prefix = key.substring(0, key.lastIndexOf('/') + 1);
     if (!prefix.equals(lastPrefix)) {
-      make(key, names);
+      createFolders(key, names);
       lastPrefix = prefix;
       PartFiles.clean(parent);
     }
     return parent;
   }
 
-  private void make(String key, String[] names) {
+  private void createFolders(String key, String[] names) {
     Path folder = root;
     for (int i = 0; i < names.length - 1; i++) {
-      refuseTwin(key, folder, names[i]);
+      requireNoNameCollision(key, folder, names[i]);
       folder = PathNames.parse(folder, names[i]);
       try {
         if ((Files.isSymbolicLink(folder) || SymbolicLink.isJunction(folder))

@@ -193,14 +193,14 @@ public record LocalFile(
     if (!Objects.equals(now.fileKey(), identity)) {
       throw changed("it was replaced while being read", null);
     }
-    boolean madeUp = sizeBytes == 0 && now.size() == 0;
+    boolean contentIsGenerated = sizeBytes == 0 && now.size() == 0;
     if (now.size() > readBytes) {
       throw changed("it grew while being read", null);
     }
-    if (now.size() < readBytes && !madeUp) {
+    if (now.size() < readBytes && !contentIsGenerated) {
       throw changed("it shrank while being read", null);
     }
-    if (!now.lastModifiedTime().equals(modified) && !(madeUp && readBytes > 0)) {
+    if (!now.lastModifiedTime().equals(modified) && !(contentIsGenerated && readBytes > 0)) {
       throw changed("it was modified while being read", null);
     }
   }

@@ -65,10 +65,10 @@ public final class LocalNames {
 
   /// Explains why a key is [#forbidden], or refers to an existing file with another spelling.
   public Optional<String> conflict(String key) {
-    return forbidden(root, key).or(() -> twin(key));
+    return forbidden(root, key).or(() -> spellingConflict(key));
   }
 
-  private Optional<String> twin(String key) {
+  private Optional<String> spellingConflict(String key) {
     Path folder = root;
     for (String name : key.split("/", -1)) {
       try {

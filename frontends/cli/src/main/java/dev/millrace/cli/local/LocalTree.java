@@ -84,27 +84,27 @@ public final class LocalTree extends LookaheadIterator<LocalTree.Found> {
   private final Deque<Level> levels = new ArrayDeque<>();
   private final DataFolders data = new DataFolders();
   private final Path root;
-  private final Optional<Object> leftOut;
+  private final Optional<Object> homeIdentity;
   private final SymlinkMode links;
   private final KeyFilter filter;
-  private final String begin;
+  private final String filterPrefix;
 
   /// The report about the root folder itself, if any, until it has been returned.
   private @Nullable Found atRoot;
 
   /// @param home the node's own folder, which is skipped because storing it would change it
   /// @param filter selects files; an excluded folder is not read
-  /// @param begin the prefix that is added to each relative path before it is matched against
-  ///   `filter`
+  /// @param filterPrefix the prefix that is added to each relative path before it is matched
+  ///   against `filter`
   /// @throws MillraceException if `root` can't be listed, or belongs to a home or disk
-  public LocalTree(Path root, Path home, SymlinkMode links, KeyFilter filter, String begin) {
+  public LocalTree(Path root, Path home, SymlinkMode links, KeyFilter filter, String filterPrefix) {
     this.root = root;
     this.links = links;
     this.filter = filter;
-    this.begin = begin;
+    this.filterPrefix = filterPrefix;
     DataFolderGuard.require(root, data.findEnclosing(root));
     try {
-      leftOut = identity(home);
+      homeIdentity = identity(home);
       BasicFileAttributes attributes = Files.readAttributes(root, BasicFileAttributes.class);
       atRoot = enter(new Folder(root, "", identity(root, attributes)));
     } catch (IOException e) {
@@ -133,7 +133,7 @@ public final class LocalTree extends LookaheadIterator<LocalTree.Found> {
         continue;
       }
       Name name = level.names().next();
-      Entry entry = name.entry() != null ? name.entry() : lookAgain(level.folder(), name);
+      Entry entry = name.entry() != null ? name.entry() : rereadEntry(level.folder(), name);
       if (entry.folder() == null) {
         next = entry.found();
       } else {
@@ -150,7 +150,7 @@ public final class LocalTree extends LookaheadIterator<LocalTree.Found> {
             folder.path(), "a link that leads back to " + level.folder().path());
       }
     }
-    if (leftOut.isPresent() && leftOut.get().equals(folder.identity())) {
+    if (homeIdentity.isPresent() && homeIdentity.get().equals(folder.identity())) {
       return new Found.Reserved(folder.prefix(), folder.path(), "Millrace's own folder");
     }
     Optional<DataFolders.Found> own = DataFolders.at(folder.path());
@@ -172,7 +172,7 @@ public final class LocalTree extends LookaheadIterator<LocalTree.Found> {
     try (DirectoryStream<Path> children = Files.newDirectoryStream(folder.path())) {
       for (Path child : children) {
         if (matchesFilter(folder, child)) {
-          Entry entry = look(folder, child);
+          Entry entry = readEntry(folder, child);
           sort.add(new Name(entry.sortName(), PathNames.rawLastName(child), entry));
         }
       }
@@ -188,9 +188,9 @@ public final class LocalTree extends LookaheadIterator<LocalTree.Found> {
 
   /// Reads an entry again after its name was sorted in a temporary file. A file that has since
   /// become a folder, or the reverse, is reported as a failure, because it would be out of order.
-  private Entry lookAgain(Folder folder, Name name) {
+  private Entry rereadEntry(Folder folder, Name name) {
     Path child = PathNames.parse(folder.path(), name.raw());
-    Entry entry = look(folder, child);
+    Entry entry = readEntry(folder, child);
     if (entry.sortName().equals(name.sortName()) || entry.found() instanceof Found.Failed) {
       return entry;
     }
@@ -209,7 +209,7 @@ public final class LocalTree extends LookaheadIterator<LocalTree.Found> {
     }
     String path;
     try {
-      path = begin + folder.prefix() + PathNames.lastName(child);
+      path = filterPrefix + folder.prefix() + PathNames.lastName(child);
     } catch (MillraceException e) {
       return true; // Its name is not text, so no pattern can be compared with it.
     }
@@ -220,7 +220,7 @@ public final class LocalTree extends LookaheadIterator<LocalTree.Found> {
     return isFolder ? !filter.excludes(path + "/") : filter.accepts(path);
   }
 
-  private Entry look(Folder folder, Path child) {
+  private Entry readEntry(Folder folder, Path child) {
     String name;
     try {
       name = PathNames.lastName(child);

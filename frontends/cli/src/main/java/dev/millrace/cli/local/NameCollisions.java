@@ -39,12 +39,12 @@ final class NameCollisions {
     if (!canCollide(folder, name)) {
       return Optional.empty();
     }
-    List<String> similar = similar(folder, name);
+    List<String> similar = similarNames(folder, name);
     if (similar.contains(name)) {
       return Optional.empty();
     }
     Optional<String> twin =
-        similar.stream().filter(other -> merges(folder, other, name)).findFirst();
+        similar.stream().filter(other -> treatsAsSameFile(folder, other, name)).findFirst();
     if (twin.isEmpty()) {
       similar.add(name);
     }
@@ -60,25 +60,25 @@ final class NameCollisions {
                 && exists(folder, name.toLowerCase(Locale.ROOT))))) {
       return Optional.empty();
     }
-    List<String> similar = similar(folder, name);
+    List<String> similar = similarNames(folder, name);
     return similar.contains(name) ? Optional.empty() : similar.stream().findFirst();
   }
 
   private boolean canCollide(Path folder, String name) {
     if (ignoresCase == null) {
-      ignoresCase = Platform.of(folder).isWindows() || merges(folder, "a", "A");
+      ignoresCase = Platform.of(folder).isWindows() || treatsAsSameFile(folder, "a", "A");
     }
     if (ignoresCase || isAscii(name)) {
       return ignoresCase;
     }
     if (normalizes == null) {
-      normalizes = merges(folder, "é", Normalizer.normalize("é", Normalizer.Form.NFD));
+      normalizes = treatsAsSameFile(folder, "é", Normalizer.normalize("é", Normalizer.Form.NFD));
     }
     return normalizes;
   }
 
   /// Tries two names in a temporary subfolder. If that fails, they are assumed to collide.
-  private static boolean merges(Path folder, String one, String other) {
+  private static boolean treatsAsSameFile(Path folder, String one, String other) {
     Path probe = folder.resolve(PartFiles.name());
     Path file = PathNames.parse(probe, one);
     try {
@@ -93,7 +93,7 @@ final class NameCollisions {
     }
   }
 
-  private List<String> similar(Path folder, String name) throws IOException {
+  private List<String> similarNames(Path folder, String name) throws IOException {
     Map<String, List<String>> names = folders.get(folder);
     if (names == null) {
       folders.keySet().removeIf(other -> !folder.startsWith(other));

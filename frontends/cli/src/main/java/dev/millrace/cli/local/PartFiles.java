@@ -32,7 +32,7 @@ public final class PartFiles {
   /// The prefix of this process's temporary file names. A process must not test the locks on its
   /// own files: closing any descriptor of a file releases its locks, and Java refuses to lock a
   /// file twice.
-  private static final String OWN =
+  private static final String OWN_PREFIX =
       ".millrace-" + HexFormat.of().toHexDigits(new SecureRandom().nextInt());
 
   private static final AtomicInteger NUMBERS = new AtomicInteger(new SecureRandom().nextInt());
@@ -69,7 +69,7 @@ public final class PartFiles {
   }
 
   static String name() {
-    return OWN + HexFormat.of().toHexDigits(NUMBERS.getAndIncrement()) + ".part";
+    return OWN_PREFIX + HexFormat.of().toHexDigits(NUMBERS.getAndIncrement()) + ".part";
   }
 
   // Tries to lock a file. A file system without locks counts as success, because the cleanup
@@ -89,7 +89,7 @@ public final class PartFiles {
     try (DirectoryStream<Path> parts = Files.newDirectoryStream(folder, GLOB)) {
       for (Path part : parts) {
         String name = String.valueOf(part.getFileName());
-        if (isPart(name) && !name.startsWith(OWN)) {
+        if (isPart(name) && !name.startsWith(OWN_PREFIX)) {
           cleanOne(part);
         }
       }

@@ -23,11 +23,11 @@ public final class RawArguments {
 
   /// The original arguments, which the JVM converted to `args`.
   public static String[] arguments(String[] args) {
-    boolean whole = true;
+    boolean allValidUtf8 = true;
     for (String arg : args) {
-      whole &= arg.indexOf(REPLACEMENT) < 0;
+      allValidUtf8 &= arg.indexOf(REPLACEMENT) < 0;
     }
-    if (whole) {
+    if (allValidUtf8) {
       return args;
     }
     List<String> words = read(ARGUMENTS);

@@ -73,7 +73,7 @@ public final class LocalCommand implements Command {
 
   private static void show(List<LocalNode> nodes, Session session) {
     if (session.json()) {
-      session.printJson(Map.of("nodes", nodes.stream().map(LocalCommand::shape).toList()));
+      session.printJson(Map.of("nodes", nodes.stream().map(LocalCommand::jsonFields).toList()));
     } else {
       Table table = new Table("NODE", ">PID", "MACHINE", "ROLES", "URL", "HOME");
       for (LocalNode node : nodes) {
@@ -106,7 +106,7 @@ public final class LocalCommand implements Command {
     }
   }
 
-  private static Map<String, Object> shape(LocalNode node) {
+  private static Map<String, Object> jsonFields(LocalNode node) {
     Map<String, Object> fields = new LinkedHashMap<>();
     fields.put("id", node.member().id().toString());
     fields.put("pid", node.pid());

@@ -25,7 +25,7 @@ final class NetworkCheck {
   private static final int PARTNERS = 2;
 
   private final Session session;
-  private final List<Measured> lines = new ArrayList<>();
+  private final List<Measured> measurements = new ArrayList<>();
   private final List<String> unmeasured = new ArrayList<>();
 
   NetworkCheck(Session session) {
@@ -51,7 +51,7 @@ final class NetworkCheck {
     if (!unmeasured.isEmpty()) {
       session.status(ExitStatus.FAILED);
     }
-    show(new NetworkReport(machines, NetworkReport.storing(members), lines).findings());
+    show(new NetworkReport(machines, NetworkReport.storing(members), measurements).findings());
   }
 
   private List<Member> oneOfEachMachine(List<Member> members) {
@@ -70,7 +70,7 @@ final class NetworkCheck {
   private void measure(Member from, Member to) {
     var line = new NetworkOperations.Line(from.id().toString(), to.id().toString());
     try {
-      lines.add(new Measured(from, to, session.call(NetworkOperations.MEASURE_LINE, line)));
+      measurements.add(new Measured(from, to, session.call(NetworkOperations.MEASURE_LINE, line)));
     } catch (MillraceException e) {
       if (e.code() == ErrorCode.INTERRUPTED) {
         throw e;
@@ -84,14 +84,14 @@ final class NetworkCheck {
   private void show(List<String> findings) {
     if (session.json()) {
       Map<String, Object> fields = new LinkedHashMap<>();
-      fields.put("lines", lines.stream().map(NetworkCheck::fields).toList());
+      fields.put("lines", measurements.stream().map(NetworkCheck::fields).toList());
       fields.put("findings", findings);
       fields.put("unmeasured", unmeasured);
       session.printJson(fields);
       return;
     }
     Table table = new Table("FROM", "TO", ">RATE", ">ROUND TRIP");
-    for (Measured line : lines) {
+    for (Measured line : measurements) {
       table.row(
           line.from().machine(),
           line.to().machine(),

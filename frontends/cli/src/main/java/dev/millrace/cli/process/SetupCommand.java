@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 /// safe to repeat.
 public final class SetupCommand implements Command {
   /// The environment variable that names a folder to use in place of `/`, for tests.
-  private static final String ROOT = "MILLRACE_SETUP_ROOT";
+  private static final String ROOT_VARIABLE = "MILLRACE_SETUP_ROOT";
 
   private static final String ALL_ROLES = "master,storage,gateway,balancer,worker";
   private static final Duration PAUSE = Duration.ofMillis(100);
@@ -72,17 +72,17 @@ public final class SetupCommand implements Command {
 
   @Override
   public void run(Arguments arguments, Session session) {
-    NodeAccess.ClusterOptions asked =
+    NodeAccess.ClusterOptions clusterOptions =
         UpCommand.clusterOptions(arguments, arguments.value("--join"));
     NodeService service = service(arguments, session);
-    boolean member = Files.exists(service.home().resolve("gateways"));
-    List<String> up = firstStart(arguments, asked, member);
+    boolean alreadyMember = Files.exists(service.home().resolve("gateways"));
+    List<String> up = firstStart(arguments, clusterOptions, alreadyMember);
     service.prepare();
     new AppArmorProfile(root(session), tools(session))
-        .offer(arguments.flag("--apparmor"))
+        .installOrSuggest(arguments.flag("--apparmor"))
         .ifPresent(session::printNotice);
     new FusermountProfile(root(session), tools(session))
-        .offer(arguments.flag("--apparmor"), service.home())
+        .installOrSuggest(arguments.flag("--apparmor"), service.home())
         .ifPresent(session::printNotice);
     service.stop();
     Supervision supervision = session.access().supervision();
@@ -93,7 +93,7 @@ public final class SetupCommand implements Command {
     try {
       require(service.millrace(up), "start");
       api = node(service, session).flatMap(HomeProcess::api);
-      if (asked.found() && !member) {
+      if (clusterOptions.found() && !alreadyMember) {
         token =
             Optional.of(
                 require(
@@ -113,7 +113,7 @@ public final class SetupCommand implements Command {
   }
 
   private static NodeService service(Arguments arguments, Session session) {
-    Terminal.ProcessContext around = session.terminal().context();
+    Terminal.ProcessContext context = session.terminal().context();
     Path root = root(session);
     if (!Files.isDirectory(root.resolve("run/systemd/system"))) {
       throw refused(
@@ -124,7 +124,7 @@ public final class SetupCommand implements Command {
     }
     Path launcher =
         Path.of(
-            around
+            context
                 .variable("MILLRACE_LAUNCHER")
                 .orElseThrow(() ->
                     refused("MILLRACE_LAUNCHER is not set", "use the 'millrace' launcher script")));
@@ -133,7 +133,7 @@ public final class SetupCommand implements Command {
   }
 
   private static Path root(Session session) {
-    return Path.of(session.variable(ROOT).orElse("/"));
+    return Path.of(session.variable(ROOT_VARIABLE).orElse("/"));
   }
 
   private static SystemTools tools(Session session) {
@@ -144,16 +144,16 @@ public final class SetupCommand implements Command {
   /// for a new member, because an existing member must keep its address and its name, which is its
   /// failure domain.
   private static List<String> firstStart(
-      Arguments arguments, NodeAccess.ClusterOptions asked, boolean member) {
+      Arguments arguments, NodeAccess.ClusterOptions clusterOptions, boolean alreadyMember) {
     List<String> words = new ArrayList<>(List.of("up", "--detach"));
-    words.addAll(UpCommand.typed(arguments, "--join", "--listen", "--roles", "--label"));
-    if (asked.found()) {
+    words.addAll(UpCommand.optionsAsTyped(arguments, "--join", "--listen", "--roles", "--label"));
+    if (clusterOptions.found()) {
       words.add("--cluster");
     }
-    if (member || !(asked.found() || asked.token().isPresent())) {
+    if (alreadyMember || !(clusterOptions.found() || clusterOptions.token().isPresent())) {
       return words;
     }
-    if (asked.found() && arguments.value("--listen").isEmpty()) {
+    if (clusterOptions.found() && arguments.value("--listen").isEmpty()) {
       words.add(
           "--listen="
               + ThisMachine.address()
@@ -163,8 +163,8 @@ public final class SetupCommand implements Command {
                           "specify it with --listen (see 'ip address')")));
     }
     ThisMachine.name()
-        .filter(
-            name -> name.matches(UpCommand.LABEL_WORD) && !asked.labels().containsKey("machine"))
+        .filter(name ->
+            name.matches(UpCommand.LABEL_REGEX) && !clusterOptions.labels().containsKey("machine"))
         .ifPresent(name -> words.add("--label=machine=" + name));
     return words;
   }

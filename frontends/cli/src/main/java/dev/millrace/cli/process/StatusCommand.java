@@ -31,7 +31,7 @@ public final class StatusCommand implements Command {
     List<String> lines = new ArrayList<>();
     processes.forEach(process -> lines.addAll(describe(process)));
     boolean client = isClient(home) || !session.access().runsNodes();
-    boolean runs = !processes.isEmpty();
+    boolean running = !processes.isEmpty();
     if (client
         || processes.stream()
             .anyMatch(one -> one.api().isPresent() || one.command().equals("local"))) {
@@ -42,12 +42,12 @@ public final class StatusCommand implements Command {
                 .status()
                 .map(StatusCommand::describe)
                 .orElse("it is responding, and is not part of a cluster"));
-        runs = true;
+        running = true;
       } catch (MillraceException e) {
         session.report(e);
       }
     }
-    if (!runs) {
+    if (!running) {
       session.status(ExitStatus.FAILED);
     }
     if (processes.isEmpty()) {
@@ -61,9 +61,9 @@ public final class StatusCommand implements Command {
             "home",
             home.toString(),
             "running",
-            runs,
+            running,
             "processes",
-            processes.stream().map(StatusCommand::shape).toList()),
+            processes.stream().map(StatusCommand::toJson).toList()),
         String.join("\n", lines));
   }
 
@@ -101,16 +101,16 @@ public final class StatusCommand implements Command {
   }
 
   private static String describe(ClusterStatus status) {
-    long open =
+    long liveNodes =
         status.members().stream().filter(member -> member.liveness() == Liveness.OPEN).count();
     return "its cluster is %s, with %s of %s open"
         .formatted(
             status.healthy() ? "healthy" : "not healthy (see 'millrace health')",
-            open,
+            liveNodes,
             Printable.count(status.nodes().size(), "node"));
   }
 
-  private static Map<String, @Nullable Object> shape(HomeProcess process) {
+  private static Map<String, @Nullable Object> toJson(HomeProcess process) {
     Map<String, @Nullable Object> fields = new LinkedHashMap<>();
     fields.put("command", process.command());
     fields.put("pid", process.pid());

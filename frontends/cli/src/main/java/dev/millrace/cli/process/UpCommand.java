@@ -24,7 +24,7 @@ public final class UpCommand implements Command {
 
   /// The valid label names and values. They are restricted because labels are part of failure
   /// domains, and appear in tables and in monitors' commands.
-  static final String LABEL_WORD = "[\\p{L}\\p{N}][\\p{L}\\p{N}._-]{0,62}";
+  static final String LABEL_REGEX = "[\\p{L}\\p{N}][\\p{L}\\p{N}._-]{0,62}";
 
   @Override
   public void define(Syntax syntax) {
@@ -62,7 +62,8 @@ public final class UpCommand implements Command {
             session.home(), settings, clusterOptions(arguments, token(arguments, session)));
     if (arguments.flag("--detach")) {
       List<String> options =
-          typed(arguments, "--port", "--set", "--join", "--listen", "--roles", "--label", "--wait");
+          optionsAsTyped(
+              arguments, "--port", "--set", "--join", "--listen", "--roles", "--label", "--wait");
       if (request.clusterOptions().found()) {
         options.add("--cluster");
       }
@@ -72,12 +73,12 @@ public final class UpCommand implements Command {
               .supervision()
               .detach(session.home(), options, session.terminal(), session.stop()));
     } else {
-      session.status(session.access().up(request, session.waiting(), session.terminal()));
+      session.status(session.access().up(request, session.lockTimeout(), session.terminal()));
     }
   }
 
   /// Returns the given options with their values, to pass on to another process.
-  static List<String> typed(Arguments arguments, String... options) {
+  static List<String> optionsAsTyped(Arguments arguments, String... options) {
     List<String> words = new ArrayList<>();
     for (String option : options) {
       arguments.values(option).forEach(value -> words.addAll(List.of(option, value)));
@@ -97,19 +98,19 @@ public final class UpCommand implements Command {
   }
 
   static NodeAccess.ClusterOptions clusterOptions(Arguments arguments, Optional<String> token) {
-    boolean found = arguments.flag("--cluster");
-    if (found && token.isPresent()) {
+    boolean foundsCluster = arguments.flag("--cluster");
+    if (foundsCluster && token.isPresent()) {
       throw new UsageException(
           "--cluster and --join can't be combined: use --cluster on the first machine only");
     }
     Set<Role> roles = arguments.value("--roles").map(Role::parseAll).orElse(Set.of());
-    return new NodeAccess.ClusterOptions(found, token, roles, labels(arguments));
+    return new NodeAccess.ClusterOptions(foundsCluster, token, roles, labels(arguments));
   }
 
   private static Map<String, String> labels(Arguments arguments) {
     Map<String, String> labels = pairs(arguments, "--label", "label");
     labels.forEach((key, value) -> {
-      if (!key.matches(LABEL_WORD) || !value.matches(LABEL_WORD)) {
+      if (!key.matches(LABEL_REGEX) || !value.matches(LABEL_REGEX)) {
         throw ValueParser.invalidValue(
             "label",
             key + "=" + value,

@@ -36,14 +36,14 @@ public final class AppArmorProfile {
   /// suggested, because it lets every user of the machine create namespaces.
   ///
   /// @return a message for the administrator, or empty if the machine doesn't need the profile
-  public Optional<String> offer(boolean wanted) {
+  public Optional<String> installOrSuggest(boolean installRequested) {
     Path folder = root.resolve("etc/apparmor.d");
     Path file = folder.resolve("bwrap");
     if (!text(root.resolve("proc/sys/kernel/apparmor_restrict_unprivileged_userns")).startsWith("1")
         || Stream.of(file, folder.resolve("bwrap-userns-restrict")).anyMatch(Files::exists)) {
       return Optional.empty();
     }
-    if (!wanted) {
+    if (!installRequested) {
       return Optional.of(
           "AppArmor blocks the full sandbox on this machine. Run 'sudo millrace setup --apparmor' to install a profile that lets bubblewrap create namespaces. The profile applies to all users.");
     }

@@ -28,7 +28,7 @@ public record FusermountProfile(Path root, SystemTools tools) {
   ///
   /// @param home the node's home, which must exist
   /// @return a message for the administrator, or empty if the machine needs no change
-  public Optional<String> offer(boolean wanted, Path home) {
+  public Optional<String> installOrSuggest(boolean installRequested, Path home) {
     Path folder = root.resolve("etc/apparmor.d");
     Path profile = folder.resolve("fusermount3");
     Path local = folder.resolve("local/fusermount3");
@@ -42,7 +42,7 @@ public record FusermountProfile(Path root, SystemTools tools) {
       // A node that runs as root has its mounts in the last two folders.
       String missing =
           Stream.of(
-                  NodeService.requirePlain(home.toRealPath()) + "/sandbox",
+                  NodeService.requireSafeInUnitFile(home.toRealPath()) + "/sandbox",
                   "/var/cache/millrace",
                   "/run/millrace")
               .map(RULES::formatted)
@@ -51,7 +51,7 @@ public record FusermountProfile(Path root, SystemTools tools) {
       if (missing.isEmpty()) {
         return Optional.empty();
       }
-      if (!wanted) {
+      if (!installRequested) {
         return Optional.of(
             "AppArmor restricts FUSE mounts on this PC, so job inputs may be copied to disk unencrypted. Run 'sudo millrace setup --apparmor' to allow the node's mounts.");
       }

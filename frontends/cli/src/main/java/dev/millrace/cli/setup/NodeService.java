@@ -26,7 +26,7 @@ public final class NodeService {
       Pattern.compile("(?m)^Environment=\"MILLRACE_HOME=(.*)\"$");
 
   /// The characters that are safe in a unit file. Others have a special meaning there.
-  private static final Pattern PLAIN = Pattern.compile("[\\p{L}\\p{N}/._+@~,=() -]+");
+  private static final Pattern SAFE_IN_UNIT_FILE = Pattern.compile("[\\p{L}\\p{N}/._+@~,=() -]+");
 
   private final Path root;
   private final SystemTools tools;
@@ -43,20 +43,21 @@ public final class NodeService {
   /// Describes the service, without changing anything on the machine.
   ///
   /// @param root the root of the file system, which is `/` except in tests
-  /// @param named the home given by the user, or empty to use the home of the last setup or the
-  ///   default
-  public NodeService(Path root, SystemTools tools, Path launcher, Optional<Path> named) {
+  /// @param chosenHome the home given by the user, or empty to use the home of the last setup or
+  ///   the default
+  public NodeService(Path root, SystemTools tools, Path launcher, Optional<Path> chosenHome) {
     this.root = root;
     this.tools = tools;
-    this.launcher = requirePlain(launcher);
+    this.launcher = requireSafeInUnitFile(launcher);
     this.home =
-        requirePlain(named.or(this::homeOfLastSetup).orElse(root.resolve("var/lib/millrace")));
+        requireSafeInUnitFile(
+            chosenHome.or(this::homeOfLastSetup).orElse(root.resolve("var/lib/millrace")));
     // A source checkout builds itself when it is launched, which only its owner can do.
     boolean checkout = Files.exists(launcher.resolveSibling("pom.xml"));
     this.user = hasData() ? owner(home) : checkout ? owner(launcher) : OWN_USER;
     this.javaHome =
         Optional.of("JAVA_HOME=" + System.getProperty("java.home"))
-            .filter(it -> checkout && PLAIN.matcher(it).matches());
+            .filter(it -> checkout && SAFE_IN_UNIT_FILE.matcher(it).matches());
   }
 
   public Path home() {
@@ -83,8 +84,8 @@ public final class NodeService {
     }
   }
 
-  static Path requirePlain(Path path) {
-    if (!PLAIN.matcher(path.toString()).matches()) {
+  static Path requireSafeInUnitFile(Path path) {
+    if (!SAFE_IN_UNIT_FILE.matcher(path.toString()).matches()) {
       throw MillraceException.invalid(
           Text.printable(path.toString())
               + ": this path can't be used in a systemd unit: choose one with only letters, digits and . _ -");

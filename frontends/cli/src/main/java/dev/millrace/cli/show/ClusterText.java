@@ -41,7 +41,7 @@ public final class ClusterText {
       Member member = node.member();
       Addresses addresses = member.addresses();
       String roles = String.join(",", Role.names(member.roles()));
-      boolean open = member.liveness() == Liveness.OPEN;
+      boolean alive = member.liveness() == Liveness.OPEN;
       boolean reported = !node.usage().disks().isEmpty();
       table.row(
           member.id().brief(),
@@ -51,8 +51,8 @@ public final class ClusterText {
           addresses.controlPort() == 0 ? addresses.data() : addresses.control(),
           reported ? ByteUnits.format(node.usage().storedBytes()) : UNKNOWN,
           reported ? ByteUnits.format(node.usage().freeBytes()) : UNKNOWN,
-          open ? Integer.toString(node.contact().busy()) : UNKNOWN,
-          open && !node.contact().byPulse() ? "tcp" : age(node.contact().age()),
+          alive ? Integer.toString(node.contact().busy()) : UNKNOWN,
+          alive && !node.contact().byPulse() ? "tcp" : age(node.contact().age()),
           node.version().isEmpty() ? UNKNOWN : node.version(),
           node.equipment()
               .sandboxLevel()

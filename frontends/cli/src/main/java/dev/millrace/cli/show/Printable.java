@@ -23,7 +23,7 @@ public final class Printable {
     for (int i = 0; i < text.length(); i++) {
       char c = text.charAt(i);
       boolean control = Character.isISOControl(c);
-      if (!control && !turnsWriting(c)) {
+      if (!control && !isBidiOrLineSeparator(c)) {
         if (out != null) {
           out.append(c);
         }
@@ -41,7 +41,7 @@ public final class Printable {
     return out == null ? text : out.toString();
   }
 
-  private static boolean turnsWriting(char c) {
+  private static boolean isBidiOrLineSeparator(char c) {
     return (c >= '\u202a' && c <= '\u202e')
         || (c >= '\u2066' && c <= '\u2069')
         || c == '\u2028'

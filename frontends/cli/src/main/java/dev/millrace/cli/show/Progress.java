@@ -41,7 +41,7 @@ public final class Progress implements AutoCloseable {
   private @Nullable ProgressBar bar;
 
   @GuardedBy("this")
-  private boolean displaced;
+  private boolean closedByOtherOutput;
 
   public Progress(String task, OutputStream err, Style style) {
     this.task = task;
@@ -55,7 +55,7 @@ public final class Progress implements AutoCloseable {
       return;
     }
     synchronized (this) {
-      if (displaced) {
+      if (closedByOtherOutput) {
         return;
       }
       ProgressBar shown = bar(totalBytes);
@@ -150,21 +150,21 @@ public final class Progress implements AutoCloseable {
     return new FilterOutputStream(out) {
       @Override
       public void write(int b) throws IOException {
-        displace();
+        closeForOtherOutput();
         out.write(b);
       }
 
       @Override
       public void write(byte[] bytes, int offset, int length) throws IOException {
-        displace();
+        closeForOtherOutput();
         out.write(bytes, offset, length);
       }
     };
   }
 
-  private synchronized void displace() {
+  private synchronized void closeForOtherOutput() {
     if (style.redrawn()) {
-      displaced = true;
+      closedByOtherOutput = true;
       close();
     }
   }

@@ -30,13 +30,13 @@ public final class ProvenanceViews {
 
   /// Returns the labelled lines that describe a result's program, its digest, its job and the nodes
   /// that ran it.
-  public static Map<String, String> lines(Explanation from) {
+  public static Map<String, String> lines(Explanation explanation) {
     Map<String, String> lines = new LinkedHashMap<>();
-    JobInfo computed = from.computed();
+    JobInfo computed = explanation.computed();
     lines.put("program", computed.spec().program().displayName());
     computed.provenance().ifPresent(known -> lines.put("digest", known.program().toString()));
-    lines.put("job", from.job().id().toString());
-    from.job().reusedFrom().ifPresent(origin -> lines.put("reused", "from job " + origin));
+    lines.put("job", explanation.job().id().toString());
+    explanation.job().reusedFrom().ifPresent(origin -> lines.put("reused", "from job " + origin));
     List<NodeId> nodes = computed.provenance().map(Provenance::nodes).orElse(List.of());
     if (!nodes.isEmpty()) {
       lines.put("nodes", nodes.stream().map(NodeId::toString).collect(Collectors.joining(", ")));
@@ -46,9 +46,9 @@ public final class ProvenanceViews {
 
   /// Passes a label and a value to `line` for each listed input, followed by a count of the
   /// remaining inputs.
-  public static void inputs(Explanation from, BiConsumer<String, String> line) {
-    from.inputs().forEach(input -> line.accept("input", text(input)));
-    int more = from.inputCount() - from.inputs().size();
+  public static void inputs(Explanation explanation, BiConsumer<String, String> line) {
+    explanation.inputs().forEach(input -> line.accept("input", text(input)));
+    int more = explanation.inputCount() - explanation.inputs().size();
     if (more > 0) {
       line.accept(
           "", "… and " + Printable.count(more, "more input") + "; use --json to list them all");
@@ -74,33 +74,34 @@ public final class ProvenanceViews {
   }
 
   /// Returns a result and its provenance as JSON.
-  public static Map<String, @Nullable Object> shape(
-      ObjectInfo result, Explanation from, Optional<ImageInfo> image) {
+  public static Map<String, @Nullable Object> toJson(
+      ObjectInfo result, Explanation explanation, Optional<ImageInfo> image) {
     Map<String, @Nullable Object> fields = JsonViews.version(result);
-    Map<String, @Nullable Object> provenance = shape(from);
+    Map<String, @Nullable Object> provenance = toJson(explanation);
     image.ifPresent(it -> provenance.put("image", JsonViews.image(it)));
     fields.put("provenance", provenance);
     return fields;
   }
 
   /// Returns a result's provenance as JSON.
-  public static Map<String, @Nullable Object> shape(Explanation from) {
+  public static Map<String, @Nullable Object> toJson(Explanation explanation) {
     Map<String, @Nullable Object> fields = new LinkedHashMap<>();
-    JobInfo computed = from.computed();
+    JobInfo computed = explanation.computed();
     Program program = computed.spec().program();
     Optional<Provenance> provenance = computed.provenance();
-    fields.put("job", from.job().id().toString());
+    fields.put("job", explanation.job().id().toString());
     fields.put("program", program.displayName());
     fields.put("programDigest", provenance.map(known -> known.program().toString()).orElse(null));
     fields.put("arguments", arguments(program));
-    fields.put("inputCount", from.inputCount());
-    fields.put("inputs", from.inputs().stream().map(ProvenanceViews::input).toList());
+    fields.put("inputCount", explanation.inputCount());
+    fields.put("inputs", explanation.inputs().stream().map(ProvenanceViews::input).toList());
     fields.put("nodes", provenance.map(Provenance::nodes).orElse(List.of()));
     fields.put("created", JsonViews.time(computed.createdMillis()));
     fields.put(
         "ended", computed.endedMillis() == 0 ? null : JsonViews.time(computed.endedMillis()));
     fields.put("computedBy", computed.id().toString());
-    fields.put("ancestors", from.ancestors().stream().map(ProvenanceViews::ancestor).toList());
+    fields.put(
+        "ancestors", explanation.ancestors().stream().map(ProvenanceViews::ancestor).toList());
     return fields;
   }
 

@@ -22,38 +22,42 @@ public final class ResultProvenance {
   private ResultProvenance() {}
 
   /// Explains the job that made `result`.
-  public static Explanation explain(Jobs jobs, ObjectInfo result, int mostInputs) {
+  public static Explanation explain(Jobs jobs, ObjectInfo result, int maxInputs) {
     JobId job = result.producer().orElseThrow();
     Optional<OutputSourceMetadata> sourceMetadata = OutputSourceMetadata.in(result.metadata());
     if (sourceMetadata.isPresent()) {
-      Explanation from =
+      Explanation explanation =
           jobs.explain(job, sourceMetadata.get().input(), 1 + CompanionRule.MOST_PATTERNS);
-      ProgramSettings settings = from.computed().spec().program().settings();
+      ProgramSettings settings = explanation.computed().spec().program().settings();
       if (settings.each()) {
-        return with(from, from.inputs().stream().limit(settings.companions().groupSize()).toList());
+        return with(
+            explanation,
+            explanation.inputs().stream().limit(settings.companions().groupSize()).toList());
       }
     }
-    Explanation from = jobs.explain(job, mostInputs);
-    return from.computed().spec().program().settings().each()
+    Explanation explanation = jobs.explain(job, maxInputs);
+    return explanation.computed().spec().program().settings().each()
             && JobVersions.isDerived(JobVersions.resultVersionId(job), result.id())
-        ? byPath(jobs.explain(job, Integer.MAX_VALUE), result).orElse(from)
-        : from;
+        ? byPath(jobs.explain(job, Integer.MAX_VALUE), result).orElse(explanation)
+        : explanation;
   }
 
   /// Finds an output's input by its path. This is needed for outputs from release 0.2, which lack
   /// the `OutputSourceMetadata` metadata that identifies their input.
-  private static Optional<Explanation> byPath(Explanation from, ObjectInfo result) {
-    JobSpec spec = from.job().spec();
+  private static Optional<Explanation> byPath(Explanation explanation, ObjectInfo result) {
+    JobSpec spec = explanation.job().spec();
     Map<String, Explanation.Input> byOutput = new HashMap<>();
-    from.inputs()
+    explanation
+        .inputs()
         .forEach(input -> byOutput.put(EachNames.output(spec.program(), input.label()), input));
     String path = result.key().value().substring(spec.outputKey().value().length() + 1);
     return EachNames.outputOf(path, byOutput.keySet(), spec.program())
         .map(byOutput::get)
-        .map(input -> with(from, List.of(input)));
+        .map(input -> with(explanation, List.of(input)));
   }
 
-  private static Explanation with(Explanation from, List<Explanation.Input> inputs) {
-    return new Explanation(from.job(), from.computed(), inputs.size(), inputs, from.ancestors());
+  private static Explanation with(Explanation explanation, List<Explanation.Input> inputs) {
+    return new Explanation(
+        explanation.job(), explanation.computed(), inputs.size(), inputs, explanation.ancestors());
   }
 }

@@ -30,17 +30,17 @@ public final class StandardOutput extends BlockOutput {
       write(text.getBytes(UTF_8));
       write('\n');
     } catch (IOException e) {
-      throw named(e);
+      throw toError(e);
     }
   }
 
   /// The failure of a write, if any. Its cause is [dev.millrace.cli.local.BrokenPipe] when the
   /// reader has closed the output.
   public Optional<MillraceException> failure() {
-    return failure.map(StandardOutput::named);
+    return failure.map(StandardOutput::toError);
   }
 
-  private static MillraceException named(IOException cause) {
+  private static MillraceException toError(IOException cause) {
     return LocalErrors.writing("standard output", cause);
   }
 

@@ -6,7 +6,7 @@ import java.util.List;
 
 /// A table with aligned columns. The last column is not padded.
 public final class Table {
-  private static final String RIGHT = ">";
+  private static final String RIGHT_ALIGN_PREFIX = ">";
 
   /// The number of rows after which a table is printed in parts, if [#inBatches] was called.
   private static final int BATCH_ROWS = 10_000;
@@ -22,9 +22,9 @@ public final class Table {
     widths = new int[headings.length];
     List<String> shown = new ArrayList<>();
     for (String heading : headings) {
-      boolean right = heading.startsWith(RIGHT);
+      boolean right = heading.startsWith(RIGHT_ALIGN_PREFIX);
       rightAligned.add(right);
-      shown.add(right ? heading.substring(RIGHT.length()) : heading);
+      shown.add(right ? heading.substring(RIGHT_ALIGN_PREFIX.length()) : heading);
     }
     rows.add(shown);
   }

@@ -12,11 +12,11 @@ import java.nio.CharBuffer;
 /// An output stream that passes text to a terminal, and rejects binary data, which could change the
 /// terminal's state. Only the start of the data is checked.
 public final class TextOnlyOutputStream extends BlockOutput {
-  private static final int LOOKED_AT_BYTES = 8192;
+  private static final int CHECKED_BYTES = 8192;
 
   private final OutputStream terminal;
   private final String name;
-  private boolean begun;
+  private boolean checked;
 
   /// @param name the name of the data, for error messages
   public TextOnlyOutputStream(OutputStream terminal, String name) {
@@ -26,9 +26,9 @@ public final class TextOnlyOutputStream extends BlockOutput {
 
   @Override
   public void write(byte[] source, int offset, int length) throws IOException {
-    if (!begun && length > 0) {
-      begun = true;
-      if (!text(source, offset, Math.min(length, LOOKED_AT_BYTES))) {
+    if (!checked && length > 0) {
+      checked = true;
+      if (!isText(source, offset, Math.min(length, CHECKED_BYTES))) {
         throw MillraceException.invalid(
             name
                 + ": refusing to print binary data to a terminal: add -o FILE, or -o - to print it anyway");
@@ -38,7 +38,7 @@ public final class TextOnlyOutputStream extends BlockOutput {
   }
 
   // Whether the bytes are UTF-8 without NUL. An incomplete character at the end is allowed.
-  private static boolean text(byte[] bytes, int offset, int length) {
+  private static boolean isText(byte[] bytes, int offset, int length) {
     for (int i = offset; i < offset + length; i++) {
       if (bytes[i] == 0) {
         return false;

@@ -50,7 +50,7 @@ final class PipeCall implements StandInCall, AutoCloseable {
   private InputStream in = InputStream.nullInputStream();
   private OutputStream out = OutputStream.nullOutputStream();
   private OutputStream err = OutputStream.nullOutputStream();
-  private boolean orderSent;
+  private boolean modeLineSent;
   private long skippedBytes;
 
   PipeCall(Path calls, long pid) {
@@ -73,8 +73,8 @@ final class PipeCall implements StandInCall, AutoCloseable {
       }
     }
     Thread.ofPlatform().daemon().name("stand-in-exit").start(() -> awaitExit(alive));
-    words = strings("cmdline");
-    for (String variable : strings("environ")) {
+    words = readProcStrings("cmdline");
+    for (String variable : readProcStrings("environ")) {
       String[] parts = variable.split("=", 2);
       if (parts.length == 2) {
         variables.put(parts[0], parts[1]);
@@ -124,7 +124,7 @@ final class PipeCall implements StandInCall, AutoCloseable {
     return new BlockOutput() {
       @Override
       public void write(byte[] source, int offset, int length) throws IOException {
-        sendOrder("output");
+        sendModeLine("output");
         ByteBuffer bytes = ByteBuffer.wrap(source, offset, length);
         while (bytes.hasRemaining()) {
           pipe.write(bytes);
@@ -140,14 +140,14 @@ final class PipeCall implements StandInCall, AutoCloseable {
 
   /// Writes the first line of the output pipe, unless it has been written already. The line is
   /// `input` if the stand-in must forward its standard input, and otherwise `output`.
-  private void sendOrder(String order) throws IOException {
-    if (!orderSent) {
-      orderSent = true;
-      out.write((order + "\n").getBytes(UTF_8));
+  private void sendModeLine(String mode) throws IOException {
+    if (!modeLineSent) {
+      modeLineSent = true;
+      out.write((mode + "\n").getBytes(UTF_8));
     }
   }
 
-  private List<String> strings(String name) throws IOException {
+  private List<String> readProcStrings(String name) throws IOException {
     String[] parts = RawText.of(Files.readAllBytes(process.resolve(name))).split("\0", -1);
     return List.of(parts).subList(0, parts.length - 1);
   }
@@ -201,7 +201,7 @@ final class PipeCall implements StandInCall, AutoCloseable {
   @Override
   public InputStream openInput() {
     try {
-      sendOrder("input");
+      sendModeLine("input");
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -240,7 +240,7 @@ final class PipeCall implements StandInCall, AutoCloseable {
   /// Lets the stand-in exit with this status, and waits until it has.
   void finish(int status) throws IOException {
     Files.writeString(file(".status"), status + " " + skippedBytes + "\n");
-    sendOrder("output");
+    sendModeLine("output");
     out.close();
     err.close();
     in.transferTo(OutputStream.nullOutputStream()); // input that a refused step left unread

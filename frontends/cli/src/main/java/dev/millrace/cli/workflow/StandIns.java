@@ -45,15 +45,15 @@ final class StandIns implements AutoCloseable {
   private final Semaphore permits = new Semaphore(MAX_CALLS);
 
   /// @param folder the private folder, which must not exist yet
-  /// @param cancel the command that the guard runs after a crash, with the IDs of the jobs to
-  ///   cancel appended; may be empty
-  StandIns(Path folder, List<String> cancel) throws IOException {
+  /// @param cancelCommand the command that the guard runs after a crash, with the IDs of the jobs
+  ///   to cancel appended; may be empty
+  StandIns(Path folder, List<String> cancelCommand) throws IOException {
     this.folder = folder;
     var ownerOnly = PosixFilePermissions.fromString("rwx------");
     Files.createDirectory(folder, PosixFilePermissions.asFileAttribute(ownerOnly));
     List<String> command =
         new ArrayList<>(List.of("/bin/sh", "-c", resource("guard.sh"), "guard", folder.toString()));
-    command.addAll(cancel);
+    command.addAll(cancelCommand);
     this.guard =
         new ProcessBuilder(command)
             .directory(Path.of("/").toFile())

@@ -38,7 +38,7 @@ final class ToolOptions {
   }
 
   private final Map<String, Option> known = new HashMap<>();
-  private final Map<String, String> refusals = new HashMap<>();
+  private final Map<String, String> refusalReasons = new HashMap<>();
 
   ToolOptions(String declarations) {
     declare(declarations);
@@ -46,7 +46,7 @@ final class ToolOptions {
 
   /// Declares options that are recognized only to say why they can't be used.
   ToolOptions refusing(String declarations, String reason) {
-    declare(declarations).forEach(name -> refusals.put(name, reason));
+    declare(declarations).forEach(name -> refusalReasons.put(name, reason));
     return this;
   }
 
@@ -76,7 +76,7 @@ final class ToolOptions {
     return parse(arguments, true);
   }
 
-  private Parsed parse(List<String> arguments, boolean anywhere) {
+  private Parsed parse(List<String> arguments, boolean allowOptionsAfterWords) {
     Parsed parsed = new Parsed(new HashMap<>(), new ArrayList<>());
     Deque<String> rest = new ArrayDeque<>(arguments);
     while (!rest.isEmpty()) {
@@ -90,7 +90,7 @@ final class ToolOptions {
         addShort(parsed, word, rest);
       } else {
         parsed.words().add(word);
-        if (!anywhere) {
+        if (!allowOptionsAfterWords) {
           break;
         }
       }
@@ -111,13 +111,13 @@ final class ToolOptions {
     }
   }
 
-  private void add(Parsed parsed, String name, Optional<String> attached, Deque<String> rest) {
+  private void add(Parsed parsed, String name, Optional<String> inlineValue, Deque<String> rest) {
     Option option = option(name);
-    if (option.takesValue() && attached.isEmpty() && rest.isEmpty()) {
+    if (option.takesValue() && inlineValue.isEmpty() && rest.isEmpty()) {
       throw MillraceException.invalid("option " + name + " needs a value: add one after it");
     }
-    String value = attached.orElseGet(() -> option.takesValue() ? rest.removeFirst() : "true");
-    String refusal = refusals.get(option.name());
+    String value = inlineValue.orElseGet(() -> option.takesValue() ? rest.removeFirst() : "true");
+    String refusal = refusalReasons.get(option.name());
     if (refusal != null && (option.takesValue() || isTrue(value))) {
       throw new MillraceException(ErrorCode.UNSUPPORTED, "option " + name + ": " + refusal);
     }

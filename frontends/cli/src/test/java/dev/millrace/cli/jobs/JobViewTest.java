@@ -89,7 +89,7 @@ final class JobViewTest {
     JobProgress progress = shell.millrace.jobs.progress(JobId.parse(detached()));
     ByteArrayOutputStream err = new ByteArrayOutputStream();
     try (Progress line = new Progress("run", err, new Progress.Style(true, false, 80))) {
-      line.facts(JobText.facts(progress, progress.spread().orElseThrow()));
+      line.facts(JobText.progressDetails(progress, progress.spread().orElseThrow()));
       line.at(45, 100, "");
     }
     assertThat(err.toString(UTF_8))

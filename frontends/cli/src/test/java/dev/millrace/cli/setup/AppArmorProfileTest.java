@@ -28,19 +28,19 @@ final class AppArmorProfileTest {
   @Test
   void itIsOfferedAndInstalledOnlyWhenAsked() throws IOException {
     AppArmorProfile profile = machine("1", "cp \"$2\" " + root.resolve("loaded"));
-    assertThat(profile.offer(false).orElseThrow()).contains("setup --apparmor");
+    assertThat(profile.installOrSuggest(false).orElseThrow()).contains("setup --apparmor");
     assertThat(root.resolve("etc/apparmor.d")).isEmptyDirectory();
-    assertThat(profile.offer(true)).isPresent();
+    assertThat(profile.installOrSuggest(true)).isPresent();
     assertThat(root.resolve("loaded"))
         .content()
         .contains("profile bwrap /usr/bin/bwrap", "userns,");
-    assertThat(profile.offer(false)).isEmpty();
+    assertThat(profile.installOrSuggest(false)).isEmpty();
   }
 
   @Test
   void nothingStaysWhereItIsNeedlessOrRefused() throws IOException {
-    assertThat(machine("0", "exit 0").offer(true)).isEmpty();
-    assertThatThrownBy(() -> machine("1", "exit 1").offer(true))
+    assertThat(machine("0", "exit 0").installOrSuggest(true)).isEmpty();
+    assertThatThrownBy(() -> machine("1", "exit 1").installOrSuggest(true))
         .hasMessageContaining("apparmor_parser");
     assertThat(root.resolve("etc/apparmor.d")).isEmptyDirectory();
   }
@@ -54,23 +54,25 @@ final class AppArmorProfileTest {
     Path link = Files.createSymbolicLink(root.resolve("link"), home);
     Files.createDirectories(root.resolve("sys/kernel/security/apparmor"));
     machine("0", "exit 1");
-    assertThat(fuse.offer(true, link)).isEmpty();
+    assertThat(fuse.installOrSuggest(true, link)).isEmpty();
 
     Files.writeString(
         root.resolve("etc/apparmor.d/fusermount3"), "include if exists <local/fusermount3>");
     Path local =
         Files.createDirectories(root.resolve("etc/apparmor.d/local")).resolve("fusermount3");
     Files.writeString(local, "umount /srv/,");
-    assertThat(fuse.offer(false, link).orElseThrow()).contains("unencrypted", "setup --apparmor");
-    assertThatThrownBy(() -> fuse.offer(true, link)).hasMessageContaining("apparmor_parser");
+    assertThat(fuse.installOrSuggest(false, link).orElseThrow())
+        .contains("unencrypted", "setup --apparmor");
+    assertThatThrownBy(() -> fuse.installOrSuggest(true, link))
+        .hasMessageContaining("apparmor_parser");
     assertThat(local).hasContent("umount /srv/,");
 
     machine("0", "exit 0");
-    assertThat(fuse.offer(true, link)).isPresent();
+    assertThat(fuse.installOrSuggest(true, link)).isPresent();
     assertThat(local)
         .content()
         .startsWith("umount /srv/,\n")
         .contains("-> \"" + home + "/sandbox/**/\",");
-    assertThat(fuse.offer(true, link)).isEmpty();
+    assertThat(fuse.installOrSuggest(true, link)).isEmpty();
   }
 }

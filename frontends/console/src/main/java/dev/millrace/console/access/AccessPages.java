@@ -46,9 +46,9 @@ public final class AccessPages {
     routes.get(
         "/access/public",
         request -> request.fragment("access/public", request.call(AccessOperations.LIST_PUBLIC)));
-    routes.get("/people/users/{name}/access", AccessPages::showOfPerson);
-    routes.get("/access/end", AccessPages::askToEnd);
-    routes.post("/access/end", AccessPages::end);
+    routes.get("/people/users/{name}/access", AccessPages::showUserAccess);
+    routes.get("/access/end", AccessPages::askToRevokeAccess);
+    routes.post("/access/end", AccessPages::revokeAccess);
     routes.post("/access/withheld", AccessPages::withhold);
     routes.post("/people/users/{name}/access-keys/{id}/revoke", AccessPages::revokeKey);
   }
@@ -92,7 +92,7 @@ public final class AccessPages {
   /// Withholds the S3 capabilities from a new user.
   ///
   /// @return a sentence for the administrator if that isn't possible yet, or else an empty string
-  public static String makeSafe(ConsoleRequest request, User user) {
+  public static String withholdS3Capabilities(ConsoleRequest request, User user) {
     try {
       request.call(
           AccessOperations.WITHHOLD,
@@ -117,7 +117,7 @@ public final class AccessPages {
 
   /// Renders everything that a user can access. The user's page loads this fragment lazily, because
   /// it searches all buckets.
-  private static void showOfPerson(ConsoleRequest request) {
+  private static void showUserAccess(ConsoleRequest request) {
     request.fragment(
         "access/of-person",
         request.call(
@@ -125,7 +125,7 @@ public final class AccessPages {
             new ListAccess(Optional.empty(), Optional.of(request.path("name")), false)));
   }
 
-  private static void askToEnd(ConsoleRequest request) {
+  private static void askToRevokeAccess(ConsoleRequest request) {
     new Confirmation(
             "Revoke this access?",
             "Anyone who relies on it will lose access to %s. This can’t be undone here."
@@ -135,10 +135,10 @@ public final class AccessPages {
         .showDialog(request);
   }
 
-  private static void end(ConsoleRequest request) {
+  private static void revokeAccess(ConsoleRequest request) {
     Form query = request.query();
     request.call(AccessOperations.END, new EndAccess(query.required("at"), query.required("id")));
-    request.done("Revoked the access.", back(query));
+    request.done("Revoked the access.", returnUrl(query));
   }
 
   private static void withhold(ConsoleRequest request) {
@@ -147,7 +147,7 @@ public final class AccessPages {
     request.call(
         AccessOperations.WITHHOLD,
         new Withhold(request.query().optional("user"), withheld, EnumSet.allOf(Capability.class)));
-    request.done("Saved the allowed actions.", back(request.query()));
+    request.done("Saved the allowed actions.", returnUrl(request.query()));
   }
 
   private static void revokeKey(ConsoleRequest request) {
@@ -156,7 +156,7 @@ public final class AccessPages {
     request.done("Revoked the access key.", personUrl(name));
   }
 
-  private static String back(Form query) {
+  private static String returnUrl(Form query) {
     return query
         .optional("user")
         .map(AccessPages::personUrl)

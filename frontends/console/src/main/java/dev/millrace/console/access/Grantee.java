@@ -77,10 +77,10 @@ public record Grantee(
   public String describe(Folder folder) {
     Set<Right> rights = rightsOn(folder);
     String sharing = rights.contains(Right.SHARE) ? ", can share" : "";
-    Set<Right> others = rightsOn(folder);
-    others.remove(Right.SHARE);
+    Set<Right> rightsExceptShare = rightsOn(folder);
+    rightsExceptShare.remove(Right.SHARE);
     return Stream.of(Preset.values())
-        .filter(it -> it.rights().equals(others))
+        .filter(it -> it.rights().equals(rightsExceptShare))
         .map(it -> it.label() + sharing)
         .findFirst()
         .orElse("Can " + Right.words(rights).replace(",", ", "));

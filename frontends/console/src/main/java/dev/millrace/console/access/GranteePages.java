@@ -28,10 +28,10 @@ public final class GranteePages {
       String[] parts = place.replaceFirst("^(mr|s3)://", "").split("/", 2);
       var bucket = new BucketName(parts[0]);
       String path = parts.length > 1 ? parts[1] : "";
-      var first = new ListRequest(bucket, path, "", true, Optional.empty(), 1);
+      var firstEntryRequest = new ListRequest(bucket, path, "", true, Optional.empty(), 1);
       boolean file =
           !path.endsWith("/")
-              && request.files().list(first).entries().stream()
+              && request.files().list(firstEntryRequest).entries().stream()
                   .anyMatch(it -> it.key().value().equals(path));
       return file
           ? new Target(Folder.containing(bucket, path), Optional.of(path))
@@ -89,10 +89,10 @@ public final class GranteePages {
             .filter(it -> it.name().equals(request.form().text("preset")))
             .findFirst()
             .orElseThrow(() -> invalid("Select Viewer or Editor"));
-    Set<Right> surplus = grantee.removableOn(folder);
-    surplus.removeIf(it -> it == Right.SHARE || preset.rights().contains(it));
+    Set<Right> rightsToRevoke = grantee.removableOn(folder);
+    rightsToRevoke.removeIf(it -> it == Right.SHARE || preset.rights().contains(it));
     grantee.grant(request, folder, preset.rights());
-    grantee.revoke(request, folder, surplus);
+    grantee.revoke(request, folder, rightsToRevoke);
     request.done(
         "Added %s as %s.%s"
             .formatted(

@@ -36,15 +36,16 @@ public final class AccountPages {
   }
 
   private static void show(ConsoleRequest request) {
-    var own = new AccountOperations.OfUser(Optional.empty());
-    List<Credential> all = request.call(AccountOperations.LIST_CREDENTIALS, own).credentials();
+    var currentUser = new AccountOperations.OfUser(Optional.empty());
+    List<Credential> all =
+        request.call(AccountOperations.LIST_CREDENTIALS, currentUser).credentials();
     request.page(
         "account/account",
         new View(
             all.stream().filter(Credential::session).toList(),
             all.stream().filter(credential -> !credential.session()).toList(),
-            request.call(AccessKeyOperations.LIST, own),
-            request.call(SignInOperations.GET_PROFILE, own)));
+            request.call(AccessKeyOperations.LIST, currentUser),
+            request.call(SignInOperations.GET_PROFILE, currentUser)));
   }
 
   private static void changePassword(ConsoleRequest request) {

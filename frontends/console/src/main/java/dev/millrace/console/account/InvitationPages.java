@@ -25,7 +25,7 @@ public final class InvitationPages {
 
   private static void show(ConsoleRequest request) {
     if (!request.exchange().confidential()) {
-      SignInPages.showHttps(request);
+      SignInPages.showHttpsRequired(request);
       return;
     }
     String code = request.query().text("code");

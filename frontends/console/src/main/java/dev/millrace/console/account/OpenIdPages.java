@@ -26,7 +26,7 @@ public final class OpenIdPages {
   private static final String COOKIE = "millrace-openid";
 
   private static final Duration LIFETIME = Duration.ofMinutes(30);
-  private static final int NEXT_CHARS = 2000;
+  private static final int MAX_NEXT_PAGE_HEX_CHARS = 2000;
 
   private OpenIdPages() {}
 
@@ -34,9 +34,13 @@ public final class OpenIdPages {
     routes.open(
         "GET",
         "/sign-in/openid",
-        request -> orSignInPage(request, () -> begin(request, request.query().text("next"), true)));
+        request ->
+            runOrShowSignInError(
+                request, () -> begin(request, request.query().text("next"), true)));
     routes.open(
-        "GET", "/sign-in/callback", request -> orSignInPage(request, () -> finish(request)));
+        "GET",
+        "/sign-in/callback",
+        request -> runOrShowSignInError(request, () -> finish(request)));
     routes.open(
         "GET",
         "/sign-in/openid-link",
@@ -48,34 +52,38 @@ public final class OpenIdPages {
     return request.origin() + request.exchange().external("/sign-in/callback");
   }
 
-  private static void begin(ConsoleRequest request, String page, boolean offline) {
+  private static void begin(ConsoleRequest request, String nextPage, boolean requestOfflineAccess) {
     OpenIdRedirect redirect =
         request.call(
             SignInOperations.BEGIN_OPEN_ID,
-            new BeginOpenId(redirectUri(request), Optional.of(offline)));
-    String next = HexFormat.of().formatHex(page.getBytes(UTF_8));
+            new BeginOpenId(redirectUri(request), Optional.of(requestOfflineAccess)));
+    String nextPageHex = HexFormat.of().formatHex(nextPage.getBytes(UTF_8));
     request
         .exchange()
         .setCookie(
             COOKIE,
-            redirect.seed() + "." + (next.length() > NEXT_CHARS ? "" : next) + "." + offline,
+            redirect.seed()
+                + "."
+                + (nextPageHex.length() > MAX_NEXT_PAGE_HEX_CHARS ? "" : nextPageHex)
+                + "."
+                + requestOfflineAccess,
             Optional.of(LIFETIME));
     request.redirect(redirect.url());
   }
 
   private static void finish(ConsoleRequest request) {
-    String[] kept =
+    String[] cookieParts =
         request
             .exchange()
             .cookie(COOKIE)
             .filter(it -> it.matches("\\w+\\.(?:\\p{XDigit}{2})*+\\.\\w+"))
             .orElse("..")
             .split("\\.", 3);
-    String next = new String(HexFormat.of().parseHex(kept[1]), UTF_8);
+    String next = new String(HexFormat.of().parseHex(cookieParts[1]), UTF_8);
     try {
-      request.beginSession(redeem(request, kept[0]));
+      request.beginSession(redeem(request, cookieParts[0]));
     } catch (MillraceException e) {
-      if (e.code() != ErrorCode.UNSUPPORTED || !Boolean.parseBoolean(kept[2])) {
+      if (e.code() != ErrorCode.UNSUPPORTED || !Boolean.parseBoolean(cookieParts[2])) {
         throw e;
       }
       begin(request, next, false); // The provider refused offline access, so retry without it.
@@ -107,9 +115,9 @@ public final class OpenIdPages {
     return request.call(SignInOperations.FINISH_OPEN_ID, apiRequest).token();
   }
 
-  private static void orSignInPage(ConsoleRequest request, Runnable step) {
+  private static void runOrShowSignInError(ConsoleRequest request, Runnable step) {
     if (!request.exchange().confidential()) {
-      SignInPages.showHttps(request);
+      SignInPages.showHttpsRequired(request);
       return;
     }
     try {

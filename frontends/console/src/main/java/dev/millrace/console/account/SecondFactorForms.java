@@ -59,9 +59,9 @@ public final class SecondFactorForms {
         });
   }
 
-  /// Signs the user in and calls `signedIn` to respond, or responds with the two-factor step that
+  /// Signs the user in and calls `onSignedIn` to respond, or responds with the two-factor step that
   /// is still required.
-  static void signIn(ConsoleRequest request, Runnable signedIn) {
+  static void signIn(ConsoleRequest request, Runnable onSignedIn) {
     AccountOperations.SignIn apiRequest = SignInPages.request(request);
     try {
       request.beginSession(request.call(AccountOperations.SIGN_IN, apiRequest).token());
@@ -73,7 +73,7 @@ public final class SecondFactorForms {
       }
       return;
     }
-    signedIn.run();
+    onSignedIn.run();
   }
 
   private static void enrol(ConsoleRequest request, AccountOperations.SignIn apiRequest) {
@@ -95,8 +95,9 @@ public final class SecondFactorForms {
     }
   }
 
-  private static void show(ConsoleRequest request, String target, String template, Object view) {
-    request.header("HX-Retarget", target);
+  private static void show(
+      ConsoleRequest request, String targetSelector, String template, Object view) {
+    request.header("HX-Retarget", targetSelector);
     request.header("HX-Reswap", "innerHTML");
     request.fragment(template, view);
   }

@@ -55,7 +55,7 @@ public final class SignInPages {
 
   private static void showFirstRun(ConsoleRequest request) {
     if (!request.exchange().confidential()) {
-      showHttps(request);
+      showHttpsRequired(request);
     } else if (needsAdministrator(request)) {
       request.page("account/first-run", request.query().text("code"));
     } else {
@@ -79,7 +79,7 @@ public final class SignInPages {
     if (request.exchange().confidential()) {
       request.page("account/sign-in", view(request, whySignedOut(request)));
     } else {
-      showHttps(request);
+      showHttpsRequired(request);
     }
   }
 
@@ -107,7 +107,7 @@ public final class SignInPages {
         problem);
   }
 
-  static void showHttps(ConsoleRequest request) {
+  static void showHttpsRequired(ConsoleRequest request) {
     String host = request.exchange().header("Host").orElse("");
     String query = request.exchange().rawQuery();
     request.page(
@@ -163,12 +163,14 @@ public final class SignInPages {
   /// mentions the browsers that it derives from, so the order of the checks matters.
   static Optional<String> browser(ConsoleRequest request) {
     String agent = request.exchange().header("User-Agent").orElse("").replace("Edg/", "Edge/");
-    String browser = first(agent, "Edge", "Firefox", "Chrome", "Safari").orElse("A browser");
-    Optional<String> system = first(agent, "Android", "iPhone", "iPad", "Windows", "Mac", "Linux");
+    String browser =
+        firstContained(agent, "Edge", "Firefox", "Chrome", "Safari").orElse("A browser");
+    Optional<String> system =
+        firstContained(agent, "Android", "iPhone", "iPad", "Windows", "Mac", "Linux");
     return Optional.of(browser + system.map(name -> " on " + name).orElse(""));
   }
 
-  private static Optional<String> first(String text, String... words) {
+  private static Optional<String> firstContained(String text, String... words) {
     return Stream.of(words).filter(text::contains).findFirst();
   }
 }

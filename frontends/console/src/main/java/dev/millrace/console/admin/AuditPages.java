@@ -107,21 +107,22 @@ public final class AuditPages {
     Form query = request.query();
     return new ReadAudit(
         query.optional("user").map(String::strip),
-        midnight(request, "from", 0),
+        startOfDayMillis(request, "from", 0),
         query.optional("after"),
         PAGE_ENTRIES,
         query.optional("file"),
-        midnight(request, "to", 1));
+        startOfDayMillis(request, "to", 1));
   }
 
-  private static Optional<Long> midnight(ConsoleRequest request, String field, int laterDays) {
+  private static Optional<Long> startOfDayMillis(
+      ConsoleRequest request, String field, int daysToAdd) {
     try {
       return request
           .query()
           .optional(field)
           .map(day ->
               LocalDate.parse(day)
-                  .plusDays(laterDays)
+                  .plusDays(daysToAdd)
                   .atStartOfDay(request.formats().zone())
                   .toInstant()
                   .toEpochMilli());

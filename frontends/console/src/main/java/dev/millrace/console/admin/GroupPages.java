@@ -27,16 +27,18 @@ public final class GroupPages {
   private GroupPages() {}
 
   public static void addTo(Routes routes) {
-    String one = PATH + "/{name}";
+    String groupPath = PATH + "/{name}";
     routes.get(PeoplePages.PATH + "/new-group", request -> request.dialog("admin/new-group", ""));
     routes.post(PATH, GroupPages::add);
-    routes.get(one, GroupPages::show);
+    routes.get(groupPath, GroupPages::show);
     routes.post(
-        one + "/members", request -> setMember(request, request.form().required("user"), true));
+        groupPath + "/members",
+        request -> setMember(request, request.form().required("user"), true));
     routes.post(
-        one + "/members/{user}/remove", request -> setMember(request, request.path("user"), false));
-    routes.get(one + "/remove", GroupPages::askToRemove);
-    routes.post(one + "/remove", GroupPages::remove);
+        groupPath + "/members/{user}/remove",
+        request -> setMember(request, request.path("user"), false));
+    routes.get(groupPath + "/remove", GroupPages::askToRemove);
+    routes.post(groupPath + "/remove", GroupPages::remove);
     GrantForms.addTo(
         routes, PATH + "/", AccountOperations.GRANT_GROUP, AccountOperations.REVOKE_GROUP);
   }

@@ -33,7 +33,7 @@ import java.util.Set;
 public final class MachinePages {
   static final String PATH = "/machines";
 
-  private static final Set<Role> USUAL_ROLES =
+  private static final Set<Role> DEFAULT_JOIN_ROLES =
       Set.of(Role.STORAGE, Role.GATEWAY, Role.BALANCER, Role.WORKER);
 
   /// The content of the page for administrators.
@@ -183,7 +183,8 @@ public final class MachinePages {
         cluster
             .status()
             .map(_ ->
-                "millrace up --join " + cluster.createToken(USUAL_ROLES, 1, Duration.ofHours(1))));
+                "millrace up --join "
+                    + cluster.createToken(DEFAULT_JOIN_ROLES, 1, Duration.ofHours(1))));
   }
 
   private static void askToDrain(ConsoleRequest request) {

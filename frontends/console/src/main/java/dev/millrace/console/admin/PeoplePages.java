@@ -43,24 +43,25 @@ public final class PeoplePages {
   private PeoplePages() {}
 
   public static void addTo(Routes routes) {
-    String one = PATH + "/users/{name}";
+    String accountPath = PATH + "/users/{name}";
     routes.get(
         PATH,
         request ->
             request.page("admin/people", new People(users(request), GroupPages.groups(request))));
     routes.get(PATH + "/new-user", request -> request.dialog("admin/new-user", ""));
     routes.post(PATH + "/users", PeoplePages::add);
-    routes.get(one, PeoplePages::show);
-    routes.post(one, PeoplePages::change);
-    routes.post(one + "/enable", request -> enable(request, true));
-    routes.post(one + "/disable", request -> enable(request, false));
+    routes.get(accountPath, PeoplePages::show);
+    routes.post(accountPath, PeoplePages::change);
+    routes.post(accountPath + "/enable", request -> enable(request, true));
+    routes.post(accountPath + "/disable", request -> enable(request, false));
     routes.get(
-        one + "/password", request -> request.dialog("admin/password", request.path("name")));
-    routes.post(one + "/password", PeoplePages::setPassword);
-    routes.get(one + "/remove", PeoplePages::askToRemove);
-    routes.post(one + "/remove", PeoplePages::remove);
-    routes.post(one + "/credentials/{id}/revoke", PeoplePages::revokeCredential);
-    PersonForms.addTo(routes, one);
+        accountPath + "/password",
+        request -> request.dialog("admin/password", request.path("name")));
+    routes.post(accountPath + "/password", PeoplePages::setPassword);
+    routes.get(accountPath + "/remove", PeoplePages::askToRemove);
+    routes.post(accountPath + "/remove", PeoplePages::remove);
+    routes.post(accountPath + "/credentials/{id}/revoke", PeoplePages::revokeCredential);
+    PersonForms.addTo(routes, accountPath);
     SignInSettingsPages.addTo(routes);
     PolicyPages.addTo(routes);
     GrantForms.addTo(routes, PATH + "/users/", AccountOperations.GRANT, AccountOperations.REVOKE);
@@ -110,7 +111,7 @@ public final class PeoplePages {
             form.optional("full-name"),
             form.optional("email"));
     User user = request.call(AccountOperations.ADD_USER, apiRequest);
-    String withheld = AccessPages.makeSafe(request, user);
+    String withheldAccessNote = AccessPages.withholdS3Capabilities(request, user);
     if (!user.hasPassword()) {
       PersonForms.invite(request, name);
       return;
@@ -121,7 +122,7 @@ public final class PeoplePages {
             + (user.grants().isEmpty()
                 ? ". A bucket with this name already exists, and the account was not given access to it."
                 : " and its bucket.")
-            + withheld,
+            + withheldAccessNote,
         url(name));
   }
 
@@ -147,7 +148,7 @@ public final class PeoplePages {
         (enabled ? "Enabled " : "Disabled ")
             + name
             + "."
-            + (enabled ? "" : stoppedRules(request, name)),
+            + (enabled ? "" : stoppedRulesNote(request, name)),
         url(name));
   }
 
@@ -161,7 +162,7 @@ public final class PeoplePages {
 
   /// Returns a sentence that tells the administrator which rules stop when an account is disabled
   /// or removed, or an empty string if the account has no rules.
-  private static String stoppedRules(ConsoleRequest request, String owner) {
+  private static String stoppedRulesNote(ConsoleRequest request, String owner) {
     List<String> names =
         request.call(RuleOperations.LIST_RULES, new RuleFilter(Optional.empty())).rules().stream()
             .filter(rule -> rule.owner().equals(owner))
@@ -178,7 +179,7 @@ public final class PeoplePages {
     new Confirmation(
             "Remove " + name + "?",
             "The account’s permissions, tokens and shared links will be permanently revoked. Its files are kept. To block access temporarily, disable the account instead."
-                + stoppedRules(request, name),
+                + stoppedRulesNote(request, name),
             url(name) + "/remove",
             "Remove account")
         .showDialog(request);
@@ -189,7 +190,7 @@ public final class PeoplePages {
     AccessPages.done(
         request,
         "Removed %s. The account’s files were kept.%s"
-            .formatted(request.path("name"), stoppedRules(request, request.path("name"))),
+            .formatted(request.path("name"), stoppedRulesNote(request, request.path("name"))),
         Optional.empty(),
         List.of(),
         PATH);

@@ -13,13 +13,13 @@ import java.util.Optional;
 final class PersonForms {
   private PersonForms() {}
 
-  /// @param one the path template of an account's page
-  static void addTo(Routes routes, String one) {
-    routes.post(one + "/profile", PersonForms::setProfile);
-    routes.post(one + "/invite", request -> invite(request, request.path("name")));
-    routes.get(one + "/second-factor", PersonForms::askToReset);
+  /// @param accountPath the path template of an account's page
+  static void addTo(Routes routes, String accountPath) {
+    routes.post(accountPath + "/profile", PersonForms::setProfile);
+    routes.post(accountPath + "/invite", request -> invite(request, request.path("name")));
+    routes.get(accountPath + "/second-factor", PersonForms::askToReset);
     routes.post(
-        one + "/second-factor",
+        accountPath + "/second-factor",
         request -> {
           String name =
               request

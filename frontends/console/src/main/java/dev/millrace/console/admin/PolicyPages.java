@@ -44,22 +44,22 @@ public final class PolicyPages {
         PATH + "/remove",
         request ->
             new Confirmation(
-                    "Remove the policy " + request.formats().name(name(request)) + "?",
+                    "Remove the policy " + request.formats().name(policyName(request)) + "?",
                     "The policy document will be permanently deleted.",
-                    Url.of(PATH + "/remove", "policy", name(request)),
+                    Url.of(PATH + "/remove", "policy", policyName(request)),
                     "Remove policy")
                 .showDialog(request));
     routes.post(
         PATH + "/remove",
         request -> {
-          request.call(PolicyOperations.REMOVE, new Named(name(request)));
+          request.call(PolicyOperations.REMOVE, new Named(policyName(request)));
           request.done("Removed the policy.", PATH);
         });
-    addHolders(routes, PeoplePages.PATH + "/users/", false);
-    addHolders(routes, PeoplePages.PATH + "/groups/", true);
+    addAttachmentRoutes(routes, PeoplePages.PATH + "/users/", false);
+    addAttachmentRoutes(routes, PeoplePages.PATH + "/groups/", true);
   }
 
-  private static void addHolders(Routes routes, String path, boolean group) {
+  private static void addAttachmentRoutes(Routes routes, String path, boolean isGroup) {
     Function<ConsoleRequest, String> url = request -> path + Url.encode(request.path("name"));
     routes.get(
         path + "{name}/attach",
@@ -75,14 +75,15 @@ public final class PolicyPages {
         request -> {
           request.call(
               PolicyOperations.ATTACH,
-              new Attach(request.path("name"), group, request.form().required("policy")));
+              new Attach(request.path("name"), isGroup, request.form().required("policy")));
           request.done("Attached the policy.", url.apply(request));
         });
     routes.post(
         path + "{name}/detach",
         request -> {
           request.call(
-              MinioUserOperations.DETACH, new Detach(request.path("name"), group, name(request)));
+              MinioUserOperations.DETACH,
+              new Detach(request.path("name"), isGroup, policyName(request)));
           request.done("Detached the policy.", url.apply(request));
         });
   }
@@ -98,7 +99,7 @@ public final class PolicyPages {
             .orElse(new SetPolicy("", "")));
   }
 
-  private static String name(ConsoleRequest request) {
+  private static String policyName(ConsoleRequest request) {
     return request.query().required("policy");
   }
 

@@ -26,9 +26,10 @@ import java.util.stream.Collectors;
 public final class QuotaForms {
   private QuotaForms() {}
 
-  public static void addTo(Routes all) {
-    all.get("/quota-warnings", request -> request.fragment("overview/quotas", warnings(request)));
-    Routes routes = all.forAdministrators();
+  public static void addTo(Routes allUsersRoutes) {
+    allUsersRoutes.get(
+        "/quota-warnings", request -> request.fragment("overview/quotas", warnings(request)));
+    Routes routes = allUsersRoutes.forAdministrators();
     routes.get(
         "/settings/quotas/{bucket}",
         request ->

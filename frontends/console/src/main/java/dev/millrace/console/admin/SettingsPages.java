@@ -77,17 +77,18 @@ public final class SettingsPages {
   private SettingsPages() {}
 
   public static void addTo(Routes routes) {
-    String one = PATH + "/buckets/{bucket}";
+    String bucketPath = PATH + "/buckets/{bucket}";
     routes.get(PATH, SettingsPages::show);
     routes.get(
-        one + "/keep", request -> request.dialog("admin/keep", rule(request, bucket(request))));
-    routes.post(one + "/keep", SettingsPages::setRule);
+        bucketPath + "/keep",
+        request -> request.dialog("admin/keep", rule(request, bucket(request))));
+    routes.post(bucketPath + "/keep", SettingsPages::setRule);
     routes.get(
-        one + "/copies",
+        bucketPath + "/copies",
         request ->
             request.dialog("admin/copies", new Copies(find(request), domains(request).orElse(1L))));
-    routes.post(one + "/copies", SettingsPages::setCopies);
-    routes.post(one + "/remove", SettingsPages::remove);
+    routes.post(bucketPath + "/copies", SettingsPages::setCopies);
+    routes.post(bucketPath + "/remove", SettingsPages::remove);
   }
 
   public static String url(BucketName bucket) {
@@ -118,7 +119,7 @@ public final class SettingsPages {
     if (days > MAX_DAYS || (days == 0 && form.optional("days").isPresent())) {
       throw invalid("Enter a number of days from 1 to " + MAX_DAYS + ", or leave the field empty");
     }
-    Function<Boolean, RuleEffect> set =
+    Function<Boolean, RuleEffect> applyRule =
         dryRun ->
             request.call(
                 RetentionOperations.SET_KEEP_RULE,
@@ -128,13 +129,14 @@ public final class SettingsPages {
                     Optional.of(form.checked("by-requests")),
                     dryRun));
     if (!form.checked("confirmed")) {
-      RuleEffect effect = set.apply(true);
+      RuleEffect effect = applyRule.apply(true);
       if (effect.dueVersions() + effect.laterVersions() > 0 || !effect.complete()) {
         request.dialog("admin/keep-effect", effect);
         return;
       }
     }
-    request.done("Saved the retention rule for " + set.apply(false).rule().bucket() + ".", PATH);
+    request.done(
+        "Saved the retention rule for " + applyRule.apply(false).rule().bucket() + ".", PATH);
   }
 
   private static void setCopies(ConsoleRequest request) {
@@ -178,7 +180,7 @@ public final class SettingsPages {
 
   /// Returns the erasure coding policies to offer: the bucket's current one, and those that suit
   /// the number of machines.
-  public static List<StoragePolicy> stripes(Copies view) {
+  public static List<StoragePolicy> erasurePolicies(Copies view) {
     int machines = (int) view.domains();
     return Stream.of(
             view.bucket().policy(),

@@ -92,7 +92,8 @@ public final class AnalysisDeletions {
     List<ResultFolder> results =
         new Analyses(request.millrace(), VolunteerUse.NONE)
             .dependingOn(folder.bucket(), folder.prefix()).stream()
-                .filter(one -> one.inputs().stream().anyMatch(input -> has(selection, input)))
+                .filter(
+                    one -> one.inputs().stream().anyMatch(input -> isSelected(selection, input)))
                 .map(ResultFolder::of)
                 .toList();
     if (results.isEmpty()) {
@@ -102,7 +103,7 @@ public final class AnalysisDeletions {
     }
   }
 
-  private static boolean has(Selection selection, Input input) {
+  private static boolean isSelected(Selection selection, Input input) {
     return input.bucket().equals(selection.folder().bucket())
         && (selection.files().contains(input.key())
             || selection.folders().stream()

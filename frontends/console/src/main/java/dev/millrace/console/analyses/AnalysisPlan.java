@@ -64,7 +64,7 @@ public final class AnalysisPlan {
   private final Map<String, FormatQuestionField> questions = new LinkedHashMap<>();
   private final Map<String, String> leftOut;
   private final Analyses analyses;
-  private final Template given;
+  private final Template baseTemplate;
   private final Form form;
 
   /// Reads the first rows of each table.
@@ -74,11 +74,11 @@ public final class AnalysisPlan {
       Analyses analyses,
       List<Found> recordings,
       Map<String, String> leftOut,
-      Template given,
+      Template baseTemplate,
       Form form) {
     this.analyses = analyses;
     this.leftOut = leftOut;
-    this.given = given;
+    this.baseTemplate = baseTemplate;
     this.form = form;
     recordings.forEach(recording -> items.add(applyAnswers(recording)));
   }
@@ -100,7 +100,7 @@ public final class AnalysisPlan {
     Set<String> answers = new LinkedHashSet<>(form.all(columnsField(file)));
     answers.removeIf(answer -> !answer.contains("="));
     while (true) {
-      Template template = recording.template(given);
+      Template template = recording.template(baseTemplate);
       for (String answer : answers) {
         template = template.answer(setting(answer), value(answer));
       }
@@ -113,7 +113,7 @@ public final class AnalysisPlan {
           questions
               .computeIfAbsent(
                   FormatQuestionField.field(question), _ -> new FormatQuestionField(question, form))
-              .ask(file)
+              .addFileAndGetAnswer(file)
               .ifPresent(answer -> answers.add(question.id() + "=" + answer));
         }
         if (answers.size() == before) {
@@ -142,8 +142,8 @@ public final class AnalysisPlan {
   /// Returns the clock questions from the reports of earlier failed analyses. A clock jump deep
   /// inside a file is only found when the job reads the whole file.
   private List<FormatQuestion> lateQuestions(StoredSource main, Template template) {
-    boolean zoned = template.clock().flatMap(Template.Timing::zone).isPresent();
-    boolean ordered =
+    boolean hasZone = template.clock().flatMap(Template.Timing::zone).isPresent();
+    boolean hasTimeOfDayFormat =
         template.clock().flatMap(Template.Timing::format).orElse("").startsWith("time-of-day-");
     try {
       return analyses.dependingOn(main.ref().bucket(), main.ref().key().value()).stream()
@@ -151,8 +151,8 @@ public final class AnalysisPlan {
           .flatMap(one -> ResultFolder.of(one).report(main.files()).doubts().stream())
           .filter(question ->
               question.id().equals("clock.zone")
-                  ? !zoned
-                  : !ordered
+                  ? !hasZone
+                  : !hasTimeOfDayFormat
                       && question.choices().stream()
                           .anyMatch(choice -> choice.value().startsWith("time-of-day-")))
           .toList();
@@ -173,17 +173,19 @@ public final class AnalysisPlan {
   /// Returns the template with all answers applied, under a new name. Answers that don't apply to
   /// every table are stored with the names of their files.
   Template named(String name) {
-    Template template = given.answer("name", name);
+    Template template = baseTemplate.answer("name", name);
     List<String> answers =
         items.stream().flatMap(item -> item.answers().stream()).distinct().toList();
     for (String answer : answers) {
-      List<Item> having = items.stream().filter(item -> item.answers().contains(answer)).toList();
+      List<Item> itemsWithAnswer =
+          items.stream().filter(item -> item.answers().contains(answer)).toList();
       boolean undisputed =
           answers.stream().filter(other -> setting(other).equals(setting(answer))).count() == 1;
-      if (having.size() >= tables().count() || (undisputed && HARMLESS.matcher(answer).matches())) {
+      if (itemsWithAnswer.size() >= tables().count()
+          || (undisputed && HARMLESS.matcher(answer).matches())) {
         template = template.answer(setting(answer), value(answer));
       } else {
-        for (Item item : having) {
+        for (Item item : itemsWithAnswer) {
           template =
               template.answer(new FileAnswer(shortestName(item), setting(answer), value(answer)));
         }
@@ -246,7 +248,7 @@ public final class AnalysisPlan {
     meanings.put("clock.column=" + name, "Time");
     meanings.put("person=" + name, "Person");
     meanings.put("algorithm.lead=" + name, "ECG lead");
-    given
+    baseTemplate
         .columns()
         .forEach(sign -> meanings.put("columns." + name + "=" + sign.name(), sign.name()));
     meanings.put("columns." + name + "=" + Template.NONE, "Other numeric data");

@@ -70,15 +70,15 @@ public final class ChartData {
   /// Responds with the time, in seconds, of the next premature beat after a given time. After the
   /// last one, the search wraps around to the first.
   private static void nextEarlyBeat(ConsoleRequest request) {
-    ChartReader beats = reader(request);
-    DoublePredicate early =
+    ChartReader beats = chartReader(request);
+    DoublePredicate isPremature =
         value -> value == BeatLabel.EARLY.number() || value == BeatLabel.EARLY_OTHER_SHAPE.number();
     double seconds =
         beats
-            .next(seconds(request, "after"), early)
+            .next(seconds(request, "after"), isPremature)
             .orElseGet(() ->
                 beats
-                    .next(Double.NEGATIVE_INFINITY, early)
+                    .next(Double.NEGATIVE_INFINITY, isPremature)
                     .orElseThrow(
                         () -> invalid("chart: it has no premature beat: reload the page")));
     send(request, Double.toString(seconds));
@@ -119,10 +119,10 @@ public final class ChartData {
   private static ChartView view(ConsoleRequest request, int columns) {
     double from = seconds(request, "from");
     double to = seconds(request, "to");
-    return reader(request).view(from, to, columns);
+    return chartReader(request).view(from, to, columns);
   }
 
-  private static ChartReader reader(ConsoleRequest request) {
+  private static ChartReader chartReader(ConsoleRequest request) {
     return new ChartReader(
         ResultFolder.of(request).source(request.millrace(), request.query().required("chart")));
   }

@@ -37,8 +37,9 @@ public record ChartGroup(
   /// Returns the non-empty chart groups for one person: vital signs, waveforms and the ECG's heart
   /// rate.
   ///
-  /// @param first the vital signs whose charts come first, in this order
-  static List<ChartGroup> of(Report report, Optional<Report.Person> person, List<String> first) {
+  /// @param leadingSigns the vital signs whose charts come first, in this order
+  static List<ChartGroup> of(
+      Report report, Optional<Report.Person> person, List<String> leadingSigns) {
     Map<String, Report.Sign> signs = person.map(Report.Person::signs).orElse(Map.of());
     String name = person.map(Report.Person::name).orElse("");
     List<Report.Chart> charts =
@@ -65,13 +66,13 @@ public record ChartGroup(
     }
     vitals.sort(
         Comparator.comparingInt(one ->
-            first.contains(one.chart().channel())
-                ? first.indexOf(one.chart().channel())
-                : first.size()));
-    String waves = report.ecg().isPresent() ? "ECG" : "Waveforms";
+            leadingSigns.contains(one.chart().channel())
+                ? leadingSigns.indexOf(one.chart().channel())
+                : leadingSigns.size()));
+    String waveformTitle = report.ecg().isPresent() ? "ECG" : "Waveforms";
     return List.of(
             new ChartGroup("Vital signs", vitals, 0, Optional.empty()),
-            new ChartGroup(waves, waveforms, WAVEFORM_SECONDS, report.ecg()),
+            new ChartGroup(waveformTitle, waveforms, WAVEFORM_SECONDS, report.ecg()),
             new ChartGroup(
                 "Beat-to-beat heart rate",
                 rates,
@@ -93,11 +94,11 @@ public record ChartGroup(
   }
 
   public double fromSeconds() {
-    return drawn().stream().mapToDouble(Report.Chart::fromSeconds).min().orElse(0);
+    return chartsWithData().stream().mapToDouble(Report.Chart::fromSeconds).min().orElse(0);
   }
 
   public double toSeconds() {
-    return drawn().stream().mapToDouble(Report.Chart::toSeconds).max().orElse(0);
+    return chartsWithData().stream().mapToDouble(Report.Chart::toSeconds).max().orElse(0);
   }
 
   /// Returns the time spans, in seconds, that get a zoom button. All are shorter than the
@@ -113,7 +114,7 @@ public record ChartGroup(
   }
 
   /// Returns the charts that have data. The time range of an empty series is meaningless.
-  private List<Report.Chart> drawn() {
+  private List<Report.Chart> chartsWithData() {
     return series.stream()
         .filter(one -> one.values.map(values -> values.count() > 0).orElse(true))
         .map(Series::chart)

@@ -33,32 +33,34 @@ public record CohortOrder(String column, boolean reversed) {
   /// Sorts the rows. Ties are broken by name in natural order, so `bed2` comes before `bed10`.
   List<CohortRow> sort(List<CohortRow> rows) {
     Map<String, String> keys = new HashMap<>();
-    UnaryOperator<String> natural = name -> keys.computeIfAbsent(name, NaturalNameOrder::sortKey);
+    UnaryOperator<String> naturalSortKey =
+        name -> keys.computeIfAbsent(name, NaturalNameOrder::sortKey);
     return rows.stream()
         .sorted(
-            comparator(natural)
-                .thenComparing(row -> natural.apply(row.key()))
+            comparator(naturalSortKey)
+                .thenComparing(row -> naturalSortKey.apply(row.key()))
                 .thenComparing(CohortRow::key)
-                .thenComparing(row -> natural.apply(row.personName())))
+                .thenComparing(row -> naturalSortKey.apply(row.personName())))
         .toList();
   }
 
-  private Comparator<CohortRow> comparator(UnaryOperator<String> natural) {
+  private Comparator<CohortRow> comparator(UnaryOperator<String> naturalSortKey) {
     if (column.startsWith(SIGN)) {
-      return by(row -> row.figure(column.substring(SIGN.length())));
+      return byOptionalValue(row -> row.figure(column.substring(SIGN.length())));
     }
     return switch (column) {
-      case "name" -> by(row -> Optional.of(natural.apply(row.key())));
+      case "name" -> byOptionalValue(row -> Optional.of(naturalSortKey.apply(row.key())));
       case "person" ->
-          by(row -> Optional.of(row.personName()).filter(name -> !name.isEmpty()).map(natural));
-      case "start" -> by(CohortRow::start);
-      case "length" -> by(CohortRow::seconds);
-      case "coverage" -> by(CohortRow::coverage);
-      default -> by(row -> Optional.of(-row.priority()));
+          byOptionalValue(row ->
+              Optional.of(row.personName()).filter(name -> !name.isEmpty()).map(naturalSortKey));
+      case "start" -> byOptionalValue(CohortRow::start);
+      case "length" -> byOptionalValue(CohortRow::seconds);
+      case "coverage" -> byOptionalValue(CohortRow::coverage);
+      default -> byOptionalValue(row -> Optional.of(-row.priority()));
     };
   }
 
-  private <T extends Comparable<T>> Comparator<CohortRow> by(
+  private <T extends Comparable<T>> Comparator<CohortRow> byOptionalValue(
       Function<CohortRow, Optional<T>> value) {
     return (one, other) -> {
       Optional<T> first = value.apply(one);

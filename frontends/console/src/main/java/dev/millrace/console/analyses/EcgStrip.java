@@ -27,15 +27,15 @@ public record EcgStrip(
   /// The length of a strip. Together with the calibration pulse, it fits between the margins of A4.
   static final int SECONDS = 7;
 
-  private static final int SPEED = 25;
+  private static final int MM_PER_SECOND = 25;
   private static final int PULSE_WIDTH = 10;
-  public static final int WIDTH = PULSE_WIDTH + SPEED * SECONDS;
+  public static final int WIDTH = PULSE_WIDTH + MM_PER_SECOND * SECONDS;
   public static final int HEIGHT = 35;
 
   /// The maximum height of the trace, which leaves space for the beat letters above it.
-  private static final double ROOM = 28;
+  private static final double MAX_TRACE_HEIGHT = 28;
 
-  private static final double MIDDLE = 20;
+  private static final double TRACE_CENTRE_Y = 20;
 
   /// The letter that classifies a heartbeat, such as `N` for normal, and its horizontal position.
   public record Mark(String x, String letter) {}
@@ -54,11 +54,15 @@ public record EcgStrip(
             .filter(Double::isFinite)
             .summaryStatistics();
     double span = range.getCount() == 0 ? 0 : range.getMax() - range.getMin();
-    Optional<Double> millivolts = millivolts(unit);
+    Optional<Double> millivolts = millivoltsPerUnit(unit);
     Optional<Double> gain =
         millivolts.flatMap(factor ->
-            Stream.of(10.0, 5.0, 2.5).filter(it -> it * factor * span <= ROOM).findFirst());
-    double scale = gain.map(it -> it * millivolts.orElseThrow()).orElse(span > 0 ? ROOM / span : 1);
+            Stream.of(10.0, 5.0, 2.5)
+                .filter(it -> it * factor * span <= MAX_TRACE_HEIGHT)
+                .findFirst());
+    double scale =
+        gain.map(it -> it * millivolts.orElseThrow())
+            .orElse(span > 0 ? MAX_TRACE_HEIGHT / span : 1);
     StringBuilder trace = new StringBuilder();
     char command = 'M';
     for (ChartView.Column column : samples) {
@@ -67,7 +71,7 @@ public record EcgStrip(
               .filter(Double::isFinite)
               .distinct()
               .toArray()) {
-        double y = MIDDLE - scale * (value - range.getMin() - span / 2);
+        double y = TRACE_CENTRE_Y - scale * (value - range.getMin() - span / 2);
         trace.append(command).append(x(column.seconds() - from)).append(' ').append(millimetres(y));
         command = 'L';
       }
@@ -89,13 +93,13 @@ public record EcgStrip(
             .toList());
   }
 
-  private static Optional<Double> millivolts(String unit) {
+  private static Optional<Double> millivoltsPerUnit(String unit) {
     return Optional.ofNullable(
         Map.of("mV", 1.0, "mv", 1.0, "uV", 1e-3, "µV", 1e-3, "μV", 1e-3, "V", 1e3).get(unit));
   }
 
   private static String x(double seconds) {
-    return millimetres(PULSE_WIDTH + SPEED * seconds);
+    return millimetres(PULSE_WIDTH + MM_PER_SECOND * seconds);
   }
 
   private static String millimetres(double length) {
@@ -116,7 +120,7 @@ public record EcgStrip(
   }
 
   public String scale() {
-    return SPEED
+    return MM_PER_SECOND
         + " mm/s, "
         + gain.map(it -> Figures.rounded(it) + " mm/mV").orElse("height not to scale");
   }

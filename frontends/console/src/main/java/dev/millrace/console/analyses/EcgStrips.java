@@ -22,7 +22,7 @@ import java.util.Optional;
 /// rates. Not thread-safe.
 final class EcgStrips {
   /// The title of the strip that shows the worst finding.
-  static final String FINDING = "ECG at the time of the finding";
+  static final String FINDING_TITLE = "ECG at the time of the finding";
 
   /// The shortest pause between two beats that gets its own strip.
   private static final double MIN_PAUSE_SECONDS = 2;
@@ -37,14 +37,14 @@ final class EcgStrips {
   private final Report.Chart lead;
   private final ChartReader samples;
   private final ChartReader beats;
-  private final int views;
+  private final int viewsPerStrip;
 
   private EcgStrips(
       Report.Chart lead, ChartReader samples, ChartReader beats, double samplesPerSecond) {
     this.lead = lead;
     this.samples = samples;
     this.beats = beats;
-    this.views =
+    this.viewsPerStrip =
         Math.clamp(
             (long) Math.ceil(EcgStrip.SECONDS * samplesPerSecond / VIEW_SAMPLES), 1, MAX_VIEWS);
   }
@@ -88,7 +88,7 @@ final class EcgStrips {
         .findFirst()
         .filter(worst -> worst.sign().equals(Summaries.ECG) && worst.severity() != Severity.MILD)
         .flatMap(CohortOperations.Finding::seconds)
-        .ifPresent(seconds -> add(FINDING, seconds, 1.5));
+        .ifPresent(seconds -> add(FINDING_TITLE, seconds, 1.5));
     events
         .longestPause()
         .filter(pause -> pause.value() >= MIN_PAUSE_SECONDS)
@@ -106,8 +106,8 @@ final class EcgStrips {
         .filter(run -> !events.longestVentricularRun().equals(Optional.of(run)))
         .ifPresent(
             run -> add("Longest fast run, " + run.beats() + " beats", run.rate().seconds(), 1.5));
-    addFirst(BeatLabel.EARLY_OTHER_SHAPE, events.ventricularBeats());
-    addFirst(BeatLabel.EARLY, events.supraventricularBeats());
+    addFirstBeatOfKind(BeatLabel.EARLY_OTHER_SHAPE, events.ventricularBeats());
+    addFirstBeatOfKind(BeatLabel.EARLY, events.supraventricularBeats());
     events.lowestRate().ifPresent(rate -> addRate("Lowest", rate));
     events
         .highestRate()
@@ -116,7 +116,7 @@ final class EcgStrips {
     return strips;
   }
 
-  private void addFirst(BeatLabel label, long count) {
+  private void addFirstBeatOfKind(BeatLabel label, long count) {
     if (count > 0) {
       beats
           .next(lead.fromSeconds() - 1, value -> value == label.number())
@@ -135,15 +135,15 @@ final class EcgStrips {
   /// @param before how many seconds the strip shows before the event
   private void add(String title, double seconds, double before) {
     if (strips.stream()
-        .anyMatch(shown -> shown.title().equals(FINDING) && shown.seconds() == seconds)) {
+        .anyMatch(shown -> shown.title().equals(FINDING_TITLE) && shown.seconds() == seconds)) {
       return;
     }
     double from =
         Math.max(
             lead.fromSeconds(), Math.min(seconds - before, lead.toSeconds() - EcgStrip.SECONDS));
-    double step = (double) EcgStrip.SECONDS / views;
+    double step = (double) EcgStrip.SECONDS / viewsPerStrip;
     List<ChartView.Column> trace = new ArrayList<>();
-    for (int i = 0; i < views; i++) {
+    for (int i = 0; i < viewsPerStrip; i++) {
       trace.addAll(within(samples, from + i * step, step));
     }
     strips.add(

@@ -126,11 +126,11 @@ public final class Events {
   private void read(Source file, Consumer<NamedCsvRecord> rows) {
     try (var table =
         CsvReader.builder().ofNamedCsvRecord(new InputStreamReader(file.stream(0), UTF_8))) {
-      var rest = table.iterator();
-      for (int i = 0; i < MAX_READ_ROWS && rest.hasNext(); i++) {
-        rows.accept(rest.next());
+      var remainingRows = table.iterator();
+      for (int i = 0; i < MAX_READ_ROWS && remainingRows.hasNext(); i++) {
+        rows.accept(remainingRows.next());
       }
-      if (rest.hasNext()) {
+      if (remainingRows.hasNext()) {
         unreadable.add(file.name());
       }
     } catch (CsvParseException | NoSuchElementException | NumberFormatException _) {

@@ -65,13 +65,13 @@ public final class Figures {
     return sign.burden().stream()
         .flatMap(burden ->
             Stream.of(
-                beyond(burden.minutesBelow(), " under ", burden.low()),
-                beyond(burden.minutesAbove(), " over ", burden.high())))
+                describeTimeBeyondLimit(burden.minutesBelow(), " under ", burden.low()),
+                describeTimeBeyondLimit(burden.minutesAbove(), " over ", burden.high())))
         .flatMap(Optional::stream)
         .toList();
   }
 
-  private static Optional<String> beyond(
+  private static Optional<String> describeTimeBeyondLimit(
       Optional<Double> minutes, String side, Optional<Double> limit) {
     return minutes
         .filter(time -> time > 0)

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 /// the answer for all files.
 public final class FormatQuestionField {
   /// Limits the number of per-file answers, because a form can only have so many fields.
-  private static final int MAX_OWN_ANSWERS = 200;
+  private static final int MAX_PER_FILE_ANSWERS = 200;
 
   private final FormatQuestion formatQuestion;
   private final Form form;
@@ -58,7 +58,7 @@ public final class FormatQuestionField {
   }
 
   /// Adds a file that raises the question, and returns its answer.
-  Optional<String> ask(String file) {
+  Optional<String> addFileAndGetAnswer(String file) {
     files.add(file);
     return answer(file);
   }
@@ -88,7 +88,7 @@ public final class FormatQuestionField {
 
   /// Returns the files for which the page offers an individual answer.
   public List<String> singleFiles() {
-    return files.stream().limit(files.size() > 1 ? MAX_OWN_ANSWERS : 0).toList();
+    return files.stream().limit(files.size() > 1 ? MAX_PER_FILE_ANSWERS : 0).toList();
   }
 
   public boolean hasSingleAnswers() {

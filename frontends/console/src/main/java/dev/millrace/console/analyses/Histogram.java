@@ -56,26 +56,28 @@ public record Histogram(List<Bar> bars) {
     oximetry
         .histogram()
         .forEach(bin -> seconds[Math.clamp(bin.percent(), 0, 100)] += bin.seconds());
-    double all = Arrays.stream(seconds).sum();
-    double most = Arrays.stream(seconds).max().orElseThrow();
-    int first =
+    double totalSeconds = Arrays.stream(seconds).sum();
+    double tallestBarSeconds = Arrays.stream(seconds).max().orElseThrow();
+    int lowestPercent =
         IntStream.range(0, USUAL_LOWEST)
                 .filter(i -> seconds[i] > 0)
                 .findFirst()
                 .orElse(USUAL_LOWEST)
             / 5
             * 5;
-    double width = 100.0 / (seconds.length - first);
+    double width = 100.0 / (seconds.length - lowestPercent);
     return new Histogram(
-        IntStream.range(first, all > 0 ? seconds.length : first)
+        IntStream.range(lowestPercent, totalSeconds > 0 ? seconds.length : lowestPercent)
             .mapToObj(i ->
                 new Bar(
                     i,
                     seconds[i],
-                    seconds[i] / all,
-                    (i - first) * width,
+                    seconds[i] / totalSeconds,
+                    (i - lowestPercent) * width,
                     width,
-                    seconds[i] > 0 ? Math.max(MIN_HEIGHT, 100 * seconds[i] / most) : 0))
+                    seconds[i] > 0
+                        ? Math.max(MIN_HEIGHT, 100 * seconds[i] / tallestBarSeconds)
+                        : 0))
             .toList());
   }
 

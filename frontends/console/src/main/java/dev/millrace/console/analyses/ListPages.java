@@ -133,8 +133,8 @@ public final class ListPages {
       if (page.recordings().isEmpty()) {
         return complete ? "No recordings yet" : "No recordings on this page";
       }
-      long notable = count(Outcome.NEEDS_LOOK);
-      long unknown = count(Outcome.NOT_JUDGED);
+      long needingReview = count(Outcome.NEEDS_LOOK);
+      long notJudged = count(Outcome.NOT_JUDGED);
       return formats.number(count(State.DONE))
           + " of "
           + formats.count(page.recordings().size(), "recording")
@@ -142,8 +142,10 @@ public final class ListPages {
           + " analysed."
           + (unfinished() > 0 ? " " + unfinished() + " in progress." : "")
           + (count(State.FAILED) > 0 ? " " + count(State.FAILED) + " failed." : "")
-          + (notable > 0 ? " " + notable + (notable == 1 ? " needs" : " need") + " review." : "")
-          + (unknown > 0 ? " " + unknown + " could not be judged." : "");
+          + (needingReview > 0
+              ? " " + needingReview + (needingReview == 1 ? " needs" : " need") + " review."
+              : "")
+          + (notJudged > 0 ? " " + notJudged + " could not be judged." : "");
     }
 
     private long count(Outcome outcome) {
@@ -163,7 +165,7 @@ public final class ListPages {
 
   /// Adds all routes of this package.
   public static void addTo(Routes routes) {
-    routes.get("/analyses", ListPages::first);
+    routes.get("/analyses", ListPages::redirectToDefaultFolder);
     routes.get("/analyses/{bucket}", ListPages::list);
     routes.get("/analyses/{bucket}/cohort", ListPages::export);
     StartPages.addTo(routes);
@@ -185,16 +187,16 @@ public final class ListPages {
 
   /// Redirects to the first folder that contains analyses, or else to one that contains recordings.
   /// The user's own bucket is tried first.
-  private static void first(ConsoleRequest request) {
-    Optional<String> asked = request.query().optional("bucket");
+  private static void redirectToDefaultFolder(ConsoleRequest request) {
+    Optional<String> requestedBucket = request.query().optional("bucket");
     Predicate<Folder> preferred =
-        root -> root.bucket().value().equals(asked.orElse(request.caller().name()));
+        root -> root.bucket().value().equals(requestedBucket.orElse(request.caller().name()));
     List<Folder> all = roots(request);
-    boolean narrowed = asked.isPresent() && all.stream().anyMatch(preferred);
+    boolean onlyRequestedBucket = requestedBucket.isPresent() && all.stream().anyMatch(preferred);
     List<Folder> roots =
         Stream.concat(
                 all.stream().filter(preferred),
-                all.stream().filter(root -> !narrowed && !preferred.test(root)))
+                all.stream().filter(root -> !onlyRequestedBucket && !preferred.test(root)))
             .limit(SEARCHED_ROOTS)
             .toList();
     request.redirect(

@@ -110,10 +110,11 @@ public record RecordingList(List<RecordingRow> recordings, Optional<String> next
   static Optional<RecordingRow> ofFile(Millrace millrace, ObjectRef file) {
     List<String> key = List.of(file.key().value());
     Folder folder = Folder.containing(file.bucket(), key.getFirst());
-    Map<String, Analysis> own = byContent(millrace, folder, key);
-    return Stream.of(own, byRecording(millrace, folder, key, own))
+    Map<String, Analysis> byFileContent = byContent(millrace, folder, key);
+    return Stream.of(byFileContent, byRecording(millrace, folder, key, byFileContent))
         .flatMap(found -> found.values().stream())
-        .map(one -> new RecordingRow(file, Optional.of(one), own.isEmpty(), Optional.empty(), ""))
+        .map(one ->
+            new RecordingRow(file, Optional.of(one), byFileContent.isEmpty(), Optional.empty(), ""))
         .flatMap(row -> summarised(millrace, List.of(row), Optional.empty()).recordings().stream())
         .findFirst();
   }
@@ -126,15 +127,15 @@ public record RecordingList(List<RecordingRow> recordings, Optional<String> next
       Optional<String> end,
       Set<String> stored,
       Map<String, Analysis> analyses) {
-    Set<String> parts = new HashSet<>();
+    Set<String> secondaryFiles = new HashSet<>();
     Set<String> resultFolders = new HashSet<>();
     for (Analysis one : analyses.values()) {
-      one.inputs().stream().skip(1).forEach(input -> parts.add(input.key().value()));
+      one.inputs().stream().skip(1).forEach(input -> secondaryFiles.add(input.key().value()));
       resultFolders.add(ResultFolder.of(one).prefix());
     }
     Set<String> keys = new TreeSet<>(BY_BYTES);
     Recordings.mainFiles(stored).stream()
-        .filter(key -> !parts.contains(key))
+        .filter(key -> !secondaryFiles.contains(key))
         .filter(key -> !resultFolders.contains(Folder.containing(folder.bucket(), key).prefix()))
         .forEach(keys::add);
     analyses.keySet().stream()
@@ -195,9 +196,9 @@ public record RecordingList(List<RecordingRow> recordings, Optional<String> next
     RecordingSummaries summaries =
         millrace.call(CohortOperations.SUMMARISE_ANALYSES, new CohortOperations.OfResults(results));
     List<RecordingRow> page = new ArrayList<>();
-    int asked = 0;
+    int summariesRequested = 0;
     for (RecordingRow row : rows) {
-      if (row.ended().isPresent() && ++asked > summaries.answered()) {
+      if (row.ended().isPresent() && ++summariesRequested > summaries.answered()) {
         return new RecordingList(page, Optional.of(page.getLast().file().key().value()));
       }
       page.add(row.with(summaries));

@@ -43,12 +43,12 @@ public final class ResultPages {
     routes.get("/analyses/{bucket}/result", ResultPages::result);
     routes.get("/analyses/{bucket}/download", ResultPages::download);
     routes.get("/analyses/{bucket}/picture", ScriptPictures::send);
-    routes.get("/findings/{job}", ResultPages::follow);
+    routes.get("/findings/{job}", ResultPages::redirectToResult);
   }
 
   /// Redirects a finding's link, as used in notifications and on the overview page, to its result.
   /// The link contains a job ID rather than a file name, so it still works after a move.
-  private static void follow(ConsoleRequest request) {
+  private static void redirectToResult(ConsoleRequest request) {
     var job = new AttentionOperations.OfJob(JobId.parse(request.path("job")));
     Finding finding = request.call(AttentionOperations.GET_FINDING, job);
     var folder = new ResultFolder(finding.bucket(), finding.path(), finding.ofRecording());
@@ -61,7 +61,7 @@ public final class ResultPages {
     ResultFolder folder = ResultFolder.of(request);
     String file = request.query().required("file");
     String recording =
-        data(request, analysis(request, folder))
+        readableRecording(request, analysis(request, folder))
             .map(data -> data.bucket() + "/" + data.key())
             .orElse(folder.bucket() + "/" + folder.path());
     String name = (Recordings.nameOf(recording) + "/" + file).replace('/', '_');
@@ -70,7 +70,8 @@ public final class ResultPages {
 
   /// Returns the analysed recording, if the user can read it. Recordings that were analysed from a
   /// local file are left out, because they are stored in a system bucket under a meaningless name.
-  private static Optional<ObjectRef> data(ConsoleRequest request, Optional<Analysis> analysis) {
+  private static Optional<ObjectRef> readableRecording(
+      ConsoleRequest request, Optional<Analysis> analysis) {
     return analysis
         .map(one -> one.inputs().getFirst())
         .filter(input ->
@@ -96,13 +97,16 @@ public final class ResultPages {
     Report report = folder.report(millrace);
     Optional<Analysis> analysis = analysis(request, folder);
     List<PersonSummary> persons = summary(request, folder, report).persons();
-    int worst =
+    int mostUrgentPerson =
         IntStream.range(0, persons.size())
             .boxed()
             .max(Comparator.comparingDouble(i -> persons.get(i).priority()))
             .orElseThrow();
     int index =
-        Math.clamp(request.query().number("person").orElse((long) worst), 0, persons.size() - 1);
+        Math.clamp(
+            request.query().number("person").orElse((long) mostUrgentPerson),
+            0,
+            persons.size() - 1);
     request.page(
         "analyses/result",
         new ResultView(
@@ -110,7 +114,7 @@ public final class ResultPages {
             report,
             folder.analysedMillis(millrace),
             folder.ofRecording() ? List.of() : exports(millrace.files(), folder),
-            data(request, analysis),
+            readableRecording(request, analysis),
             analysis.isPresent()
                 && !folder.ofRecording()
                 && request.caller().may(Right.DELETE, folder.bucket(), folder.prefix()),
@@ -126,7 +130,7 @@ public final class ResultPages {
   private static RecordingSummary summary(
       ConsoleRequest request, ResultFolder folder, Report report) {
     var result = new AnalysisOperations.OfResult(folder.bucket(), folder.path());
-    List<String> obstacles =
+    List<String> assessmentProblems =
         request
             .call(
                 CohortOperations.SUMMARISE_ANALYSES,
@@ -138,8 +142,11 @@ public final class ResultPages {
             .flatMap(person -> person.assessment().stream())
             .flatMap(assessment -> assessment.obstacles().stream())
             .toList();
-    RecordingSummary summary = Summaries.of(report, obstacles.contains(ScriptFindings.STALE));
-    return obstacles.contains(OutdatedSummaries.REASON) ? OutdatedSummaries.mark(summary) : summary;
+    RecordingSummary summary =
+        Summaries.of(report, assessmentProblems.contains(ScriptFindings.STALE));
+    return assessmentProblems.contains(OutdatedSummaries.REASON)
+        ? OutdatedSummaries.mark(summary)
+        : summary;
   }
 
   private static List<String> exports(Files files, ResultFolder folder) {

@@ -123,7 +123,7 @@ public record ResultView(
   /// not.
   public List<EcgStrip> strips(boolean ofFinding) {
     return strips.stream()
-        .filter(strip -> strip.title().equals(EcgStrips.FINDING) == ofFinding)
+        .filter(strip -> strip.title().equals(EcgStrips.FINDING_TITLE) == ofFinding)
         .toList();
   }
 

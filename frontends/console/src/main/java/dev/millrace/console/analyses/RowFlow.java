@@ -7,13 +7,13 @@ import java.util.Locale;
 /// rejected, as three SVG paths in a 400 by 120 box. A non-empty branch is always wide enough to
 /// see, and an empty one is an empty path.
 public record RowFlow(String kept, String duplicates, String rejected) {
-  private static final double ALL_ROWS = 36;
-  private static final double THINNEST = 1.5;
+  private static final double TOTAL_THICKNESS = 36;
+  private static final double MIN_THICKNESS = 1.5;
 
   public static RowFlow of(Report report) {
     double kept = thickness(report.kept(), report);
     double duplicates = thickness(report.duplicates(), report);
-    double top = 60 - ALL_ROWS / 2;
+    double top = 60 - TOTAL_THICKNESS / 2;
     return new RowFlow(
         branch(top, 20, kept),
         branch(top + kept, 60, duplicates),
@@ -21,7 +21,9 @@ public record RowFlow(String kept, String duplicates, String rejected) {
   }
 
   private static double thickness(long rows, Report report) {
-    return rows <= 0 ? 0 : Math.max(THINNEST, ALL_ROWS * rows / Math.max(rows, report.rowsIn()));
+    return rows <= 0
+        ? 0
+        : Math.max(MIN_THICKNESS, TOTAL_THICKNESS * rows / Math.max(rows, report.rowsIn()));
   }
 
   private static String branch(double top, double middleAtEnd, double thickness) {

@@ -128,7 +128,7 @@ public final class StartPages {
     Recordings recordings = recordings(request);
     return new AnalysisPlan(
         new Analyses(request.millrace(), VolunteerUse.NONE),
-        found(recordings),
+        requireRecordings(recordings),
         recordings.leftOut(),
         zone.isEmpty() ? template : template.answer("clock.zone", zone),
         request.form());
@@ -159,7 +159,7 @@ public final class StartPages {
     return recordings;
   }
 
-  private static List<Found> found(Recordings recordings) {
+  private static List<Found> requireRecordings(Recordings recordings) {
     List<Found> found = recordings.found();
     if (found.isEmpty()) {
       String why =

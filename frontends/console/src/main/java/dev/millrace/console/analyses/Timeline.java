@@ -44,7 +44,7 @@ public record Timeline(Optional<LocalDateTime> start, Optional<ZoneOffset> offse
   /// Formats a time of the recording, such as `1 Jan 2025, 08:00:00` or `0:01:02.500`.
   public String at(double seconds) {
     long millis = Math.round(Math.clamp(seconds, -1e12, 1e12) * 1000);
-    long size = Math.abs(millis);
+    long absoluteMillis = Math.abs(millis);
     String text =
         start.isPresent()
             ? MOMENT.format(
@@ -53,10 +53,10 @@ public record Timeline(Optional<LocalDateTime> start, Optional<ZoneOffset> offse
                 Locale.ROOT,
                 "%s%d:%02d:%02d.%03d",
                 millis < 0 ? "-" : "",
-                size / 3_600_000,
-                size / 60_000 % 60,
-                size / 1000 % 60,
-                size % 1000);
+                absoluteMillis / 3_600_000,
+                absoluteMillis / 60_000 % 60,
+                absoluteMillis / 1000 % 60,
+                absoluteMillis % 1000);
     return text.replace(".000", "");
   }
 

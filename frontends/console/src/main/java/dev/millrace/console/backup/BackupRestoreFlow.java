@@ -116,8 +116,8 @@ public final class BackupRestoreFlow {
         files.choices().equals(Optional.of(chosen)));
   }
 
-  /// @param checking whether this dry run rechecks a preview that the user has confirmed
-  private void show(String id, boolean checking) {
+  /// @param isRecheck whether this dry run rechecks a preview that the user has confirmed
+  private void show(String id, boolean isRecheck) {
     BackupTask task = task(id);
     GetFiles files = task.request().files().orElseThrow();
     Optional<BackupReport> report = task.report();
@@ -131,7 +131,7 @@ public final class BackupRestoreFlow {
             .map(ChangePreview.Section::of)
             .toList();
     if (plan.isPresent()
-        && (checking
+        && (isRecheck
             ? preview.covers(changes)
             : needsNoConfirmation(files, plan.get())
                 && report.orElseThrow().failures().isEmpty())) {
@@ -148,7 +148,7 @@ public final class BackupRestoreFlow {
     Map<String, String> fields =
         report.isPresent()
             ? preview.dialogFields(changes, Map.of("seen", "on"))
-            : preview.nextFields(checking ? Map.of("checking", "on") : Map.of());
+            : preview.nextFields(isRecheck ? Map.of("checking", "on") : Map.of());
     request.dialog(
         "backup/restore-plan",
         new ConfirmationDialog(
@@ -156,7 +156,7 @@ public final class BackupRestoreFlow {
             files,
             report,
             fields,
-            checking && plan.isPresent()));
+            isRecheck && plan.isPresent()));
   }
 
   /// Returns whether a restore can proceed without confirmation. Everything restored to another

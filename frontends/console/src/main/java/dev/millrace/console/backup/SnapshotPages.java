@@ -56,12 +56,12 @@ public final class SnapshotPages {
 
   static void addTo(Routes routes) {
     routes.get(PATH, SnapshotPages::show);
-    routes.post(PATH + "/restore-dialog", SnapshotPages::askWhere);
+    routes.post(PATH + "/restore-dialog", SnapshotPages::showRestoreDialog);
     routes.post(PATH + "/restore", request -> new BackupRestoreFlow(request).begin());
     routes.post(PATH + "/restore/{id}", request -> new BackupRestoreFlow(request).proceed());
   }
 
-  private static void askWhere(ConsoleRequest request) {
+  private static void showRestoreDialog(ConsoleRequest request) {
     Place place = Place.of(request);
     Folder original = Folder.parse(place.folder());
     boolean exists =

@@ -24,9 +24,9 @@ public record Actions(Caller caller, Optional<Folder> folder) {
   }
 
   public String url(String action) {
-    boolean ofAnalyses = action.equals("/confirm") || action.equals("/delete-data");
+    boolean isAnalysisAction = action.equals("/confirm") || action.equals("/delete-data");
     return folder
-        .map(it -> ofAnalyses ? it.analysesUrl(action) : it.url(action))
+        .map(it -> isAnalysisAction ? it.analysesUrl(action) : it.url(action))
         .orElse("/find/selection" + action);
   }
 }

@@ -21,7 +21,7 @@ public record AdjacentFiles(
     if (folder.bucket().system()) {
       return new AdjacentFiles(ListingCursor.FIRST, Optional.empty(), Optional.empty());
     }
-    return Listing.whole(files, folder, order)
+    return Listing.readAllSorted(files, folder, order)
         .map(all -> inSorted(all, key))
         .orElseGet(() -> inUnsorted(files, folder, key));
   }

@@ -32,20 +32,20 @@ record Batch(List<Listed> entries, Map<String, String> next, List<Listed> covere
   private static final int CONCURRENT_CHANGES = 16;
 
   /// @param form contains the batch's position, except in the first request
-  /// @param deletedToo whether to include keys whose newest version is a delete marker
-  static Batch read(Files files, Selection selection, Form form, boolean deletedToo) {
+  /// @param includeDeleted whether to include keys whose newest version is a delete marker
+  static Batch read(Files files, Selection selection, Form form, boolean includeDeleted) {
     return read(
         files,
         selection,
         form.number("index").orElse(0L),
         form.decoded("after").stream().findFirst().orElse(""),
-        deletedToo);
+        includeDeleted);
   }
 
   /// All batches of a selection, each read when it is needed.
-  static Stream<Batch> all(Files files, Selection selection, boolean deletedToo) {
+  static Stream<Batch> all(Files files, Selection selection, boolean includeDeleted) {
     return Stream.iterate(
-            Optional.of(read(files, selection, 0, "", deletedToo)),
+            Optional.of(read(files, selection, 0, "", includeDeleted)),
             Optional::isPresent,
             last ->
                 last.map(Batch::next)
@@ -56,12 +56,12 @@ record Batch(List<Listed> entries, Map<String, String> next, List<Listed> covere
                             selection,
                             Long.parseLong(next.getOrDefault("index", "0")),
                             Form.decode(next.getOrDefault("after", "")),
-                            deletedToo)))
+                            includeDeleted)))
         .map(Optional::orElseThrow);
   }
 
   private static Batch read(
-      Files files, Selection selection, long firstIndex, String lastKey, boolean deletedToo) {
+      Files files, Selection selection, long firstIndex, String lastKey, boolean includeDeleted) {
     List<Listed> entries = new ArrayList<>();
     List<Listed> covered = new ArrayList<>();
     int index = Math.clamp(firstIndex, 0, selection.size());
@@ -69,13 +69,14 @@ record Batch(List<Listed> entries, Map<String, String> next, List<Listed> covere
     for (int rows = 0; rows < ROWS && index < selection.size(); rows++) {
       if (index < selection.files().size()) {
         String key = selection.files().get(index++).value();
-        Listing.newest(files, selection.folder().bucket(), key, deletedToo).ifPresent(entries::add);
+        Listing.newest(files, selection.folder().bucket(), key, includeDeleted)
+            .ifPresent(entries::add);
       } else {
         Folder folder = selection.folders().get(index - selection.files().size());
         ListPage page =
-            files.list(Listing.request(folder, "", deletedToo, after).limitedTo(ROWS - rows));
+            files.list(Listing.request(folder, "", includeDeleted, after).limitedTo(ROWS - rows));
         page.entries().stream().filter(Listed::current).forEach(entries::add);
-        if (deletedToo) {
+        if (includeDeleted) {
           TrashRows.markers(files, folder.bucket(), page)
               .filter(it -> !it.current())
               .forEach(covered::add);

@@ -34,7 +34,7 @@ import java.util.stream.Stream;
 /// destination folder. Confirming shows the dialog again, now with the link. Confirming once more
 /// changes every listed file except `b.txt`.
 public final class ChangePreview {
-  private static final int NAMED_FILES = 10;
+  private static final int MAX_SKIPPED_NAMES = 10;
   private static final int HASH_CHARS = 16;
 
   /// One list in a preview.
@@ -139,12 +139,12 @@ public final class ChangePreview {
     files
         .filter(it -> !it.key().value().endsWith("/"))
         .gather(Gatherers.windowFixed(PreviewOperations.MAX_FILES))
-        .forEach(some -> {
-          some.forEach(it -> builder.add(ChangePlan.Consequence.ADDED, bucket + "/" + it.key()));
+        .forEach(batch -> {
+          batch.forEach(it -> builder.add(ChangePlan.Consequence.ADDED, bucket + "/" + it.key()));
           request
               .call(
                   PreviewOperations.FORECAST,
-                  new PreviewOperations.Arrivals(bucket, some, undoneMillis))
+                  new PreviewOperations.Arrivals(bucket, batch, undoneMillis))
               .entries()
               .forEach(it -> builder.add(it.consequence(), it.name()));
         });
@@ -173,7 +173,7 @@ public final class ChangePreview {
       return Set.of();
     }
     return keys.gather(Gatherers.windowFixed(PreviewOperations.MAX_FILES))
-        .map(some -> new PreviewOperations.ChangedSince(bucket, some, cutoff.get()))
+        .map(batch -> new PreviewOperations.ChangedSince(bucket, batch, cutoff.get()))
         .flatMap(it -> request.call(PreviewOperations.CHANGED, it).keys().stream())
         .collect(Collectors.toSet());
   }
@@ -188,7 +188,7 @@ public final class ChangePreview {
 
   /// Records a skipped file for the final report.
   void skip(ObjectKey key) {
-    if (++skippedCount <= NAMED_FILES) {
+    if (++skippedCount <= MAX_SKIPPED_NAMES) {
       skippedNames.add(request.formats().name(key.value()));
     }
   }
@@ -202,7 +202,7 @@ public final class ChangePreview {
             .formatted(
                 request.formats().count(skippedCount, "file"),
                 String.join(", ", skippedNames),
-                skippedCount > NAMED_FILES ? " and others" : "");
+                skippedCount > MAX_SKIPPED_NAMES ? " and others" : "");
   }
 
   /// Responds with the final report. If files were skipped, it stays until the user closes it.

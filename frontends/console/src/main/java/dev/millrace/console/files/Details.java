@@ -71,13 +71,13 @@ public record Details(
     var ofFile = new FileOperations.OfFile(file.bucket(), file.key());
     return new Current(
         file,
-        attempt(() -> Preview.of(files, file, PREVIEW_BYTES, PREVIEW_LINES))
+        emptyOnServerError(() -> Preview.of(files, file, PREVIEW_BYTES, PREVIEW_LINES))
             .orElseGet(Preview.Unreadable::new),
         request.call(RetentionOperations.WHY, version),
-        attempt(() -> request.call(FileOperations.COPIES, ofFile)));
+        emptyOnServerError(() -> request.call(FileOperations.COPIES, ofFile)));
   }
 
-  private static <T> Optional<T> attempt(Supplier<T> step) {
+  private static <T> Optional<T> emptyOnServerError(Supplier<T> step) {
     try {
       return Optional.of(step.get());
     } catch (MillraceException e) {

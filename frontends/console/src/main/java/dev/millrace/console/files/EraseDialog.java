@@ -49,12 +49,12 @@ public final class EraseDialog {
       throw invalid("Select a single file or folder to erase");
     }
     Form form = request.form();
-    Group upTo =
+    Group widestGroup =
         form.checked("all") ? Group.POSSIBLE : form.checked("mixed") ? Group.MIXED : Group.OWN;
     var apiRequest =
         new Erase(
             new KeyScope(selection.folder().bucket(), paths.getFirst()),
-            upTo,
+            widestGroup,
             form.decoded("spare").stream().map(EraseDialog::scope).toList(),
             dryRun,
             form.number("until"),

@@ -58,8 +58,8 @@ public final class FileChanges {
     Selection selection = Selection.of(request);
     Files files = request.files();
     BucketName bucket = selection.folder().bucket();
-    boolean forGood = keepsNoVersions(files, bucket);
-    if (forGood
+    boolean permanent = keepsNoVersions(files, bucket);
+    if (permanent
         && !request.form().checked("confirmed")
         && request.form().number("done").isEmpty()) {
       request.dialog("files/delete-for-good", selection);
@@ -90,7 +90,7 @@ public final class FileChanges {
     request.form().number("from").ifPresent(times::accept);
     request.form().number("to").ifPresent(times::accept);
     Map<String, String> period =
-        forGood || times.getCount() == 0
+        permanent || times.getCount() == 0
             ? Map.of()
             : Map.of("from", Long.toString(times.getMin()), "to", Long.toString(times.getMax()));
     if (!period.isEmpty() && !selection.folders().isEmpty()) {
@@ -99,15 +99,16 @@ public final class FileChanges {
           new TrashOperations.Deletion(
               paths(selection), new Period(times.getMin(), times.getMax())));
     }
-    Map<String, String> kept = preview.nextFields(period);
-    kept.put("links", Long.toString(links));
-    if (continues(request, "/delete", "Deleting", batch.next(), count, kept)) {
+    Map<String, String> carriedFields = preview.nextFields(period);
+    carriedFields.put("links", Long.toString(links));
+    if (continueIfUnfinished(request, "/delete", "Deleting", batch.next(), count, carriedFields)) {
       return;
     }
     selection.keepFolder(files);
     Folder folder = selection.folder();
     boolean single = count == 1 && selection.size() == 1 && selection.folders().isEmpty();
-    String what = single ? request.formats().name(selection.firstName()) : total(request, count);
+    String what =
+        single ? request.formats().name(selection.firstName()) : formatTotalFiles(request, count);
     String text =
         "Deleted %s from %s".formatted(what, request.formats().name(folder.name()))
             + linkNote(request, 0, links);
@@ -175,27 +176,27 @@ public final class FileChanges {
   /// If another batch remains, responds with the form that submits it and returns true.
   ///
   /// @param position the fields that say where the next batch begins
-  static boolean continues(
+  static boolean continueIfUnfinished(
       ConsoleRequest request,
       String action,
       String verb,
       Map<String, String> position,
       long count,
-      Map<String, String> kept) {
+      Map<String, String> carriedFields) {
     if (position.isEmpty()) {
       return false;
     }
-    Map<String, String> fields = new HashMap<>(kept);
+    Map<String, String> fields = new HashMap<>(carriedFields);
     fields.putAll(position);
     fields.put("done", Long.toString(request.form().number("done").orElse(0L) + count));
     Selection selection = Selection.of(request);
-    String text = verb + ": " + total(request, count) + " so far. Keep this tab open.";
+    String text = verb + ": " + formatTotalFiles(request, count) + " so far. Keep this tab open.";
     var next = new FollowUp(text, selection.folder().url(action), selection, fields, true);
     request.done("files/follow-up", next, "");
     return true;
   }
 
-  static String total(ConsoleRequest request, long count) {
+  static String formatTotalFiles(ConsoleRequest request, long count) {
     return request.formats().count(request.form().number("done").orElse(0L) + count, "file");
   }
 }

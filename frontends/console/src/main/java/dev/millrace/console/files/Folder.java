@@ -69,7 +69,7 @@ public record Folder(BucketName bucket, String prefix) {
   }
 
   /// Stores a folder marker, so that the folder exists even when it has no files.
-  void keep(Files files) {
+  void ensureExists(Files files) {
     if (!prefix.isEmpty() && Listing.newest(files, bucket, prefix, false).isEmpty()) {
       files.put(Files.PutRequest.of(bucket, new ObjectKey(prefix)), InputStream.nullInputStream());
     }

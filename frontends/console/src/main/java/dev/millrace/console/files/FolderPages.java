@@ -79,15 +79,15 @@ public final class FolderPages {
         request -> request.dialog("files/new-folder", Folder.of(request)));
     routes.post("/files/{bucket}/new-folder", FolderPages::newFolder);
     routes.post("/files/{bucket}/empty-folder", FolderPages::emptyFolder);
-    routes.post("/files/{bucket}/refusal", FolderPages::refusal);
-    routes.post("/files/{bucket}/run", FolderPages::run);
+    routes.post("/files/{bucket}/refusal", FolderPages::renderUploadError);
+    routes.post("/files/{bucket}/run", FolderPages::redirectToNewJob);
     routes.post("/files/{bucket}/existing", FolderPages::existing);
   }
 
   /// Returns the top-level folders that the user can access.
   public static List<Folder> rootsOf(ConsoleRequest request) {
     return request.files().buckets().stream()
-        .flatMap(bucket -> granted(request, new Folder(bucket.name(), "")))
+        .flatMap(bucket -> accessibleFolders(request, new Folder(bucket.name(), "")))
         .sorted(Comparator.comparing(folder -> NaturalNameOrder.sortKey(folder.path())))
         .toList();
   }
@@ -104,7 +104,7 @@ public final class FolderPages {
     }
   }
 
-  private static Stream<Folder> granted(ConsoleRequest request, Folder bucket) {
+  private static Stream<Folder> accessibleFolders(ConsoleRequest request, Folder bucket) {
     if (bucket.allows(request.caller(), Right.READ)) {
       return Stream.of(bucket);
     }
@@ -150,7 +150,8 @@ public final class FolderPages {
   private static void selectAll(ConsoleRequest request) {
     Folder folder = Folder.of(request);
     Listing all =
-        Listing.whole(request.files(), folder, Order.BY_NAME).orElseThrow(Selection::tooMany);
+        Listing.readAllSorted(request.files(), folder, Order.BY_NAME)
+            .orElseThrow(Selection::tooMany);
     request.fragment(
         "files/all",
         new Selection(folder, all.files().stream().map(Listed::key).toList(), all.folders())
@@ -160,17 +161,17 @@ public final class FolderPages {
   private static void newFolder(ConsoleRequest request) {
     Folder parent = Folder.of(request);
     var folder = new Folder(parent.bucket(), parent.child(request.form().required("name")));
-    folder.keep(request.files());
+    folder.ensureExists(request.files());
     request.redirect(folder.url());
   }
 
   /// Creates an empty folder on behalf of the upload script.
   private static void emptyFolder(ConsoleRequest request) {
-    Folder.of(request).keep(request.files());
+    Folder.of(request).ensureExists(request.files());
     request.exchange().respond(new Response(204, Map.of(), new byte[0]));
   }
 
-  private static void run(ConsoleRequest request) {
+  private static void redirectToNewJob(ConsoleRequest request) {
     Selection selection = Selection.of(request);
     String url = "/jobs/new";
     for (String key : selection.keys()) {
@@ -185,7 +186,7 @@ public final class FolderPages {
   }
 
   /// Renders an API error that the upload script received as a console message.
-  private static void refusal(ConsoleRequest request) {
+  private static void renderUploadError(ConsoleRequest request) {
     ErrorCode code = ErrorCode.ofNumber(request.form().number("code").orElse(0L).intValue());
     request.fragment(
         "frame/problem",

@@ -33,14 +33,14 @@ public record FolderSize(
         "/files/{bucket}/size",
         request -> {
           Form query = request.query();
-          var begun =
+          var countedSoFar =
               new FolderSize(
                   Folder.of(request),
                   query.number("files").orElse(0L),
                   query.number("bytes").orElse(0L),
                   0,
                   Optional.of(query.text("after")));
-          request.fragment("files/size", begun.countOn(request.files(), REQUEST_KEYS));
+          request.fragment("files/size", countedSoFar.countMore(request.files(), REQUEST_KEYS));
         });
   }
 
@@ -49,7 +49,7 @@ public record FolderSize(
     List<FolderSize> sizes = new ArrayList<>();
     long left = PAGE_KEYS;
     for (Folder folder : folders) {
-      sizes.add(uncounted(folder).countOn(files, left));
+      sizes.add(uncounted(folder).countMore(files, left));
       left = sizes.getLast().complete() ? left - sizes.getLast().count : 0;
     }
     return sizes;
@@ -72,7 +72,7 @@ public record FolderSize(
         after -> folder.url("/size", "after", after, "files", count, "bytes", sizeBytes));
   }
 
-  private FolderSize countOn(Files files, long keys) {
+  private FolderSize countMore(Files files, long keys) {
     if (complete() || keys <= 0) {
       return this;
     }
@@ -84,6 +84,6 @@ public record FolderSize(
             sizeBytes + found.stream().mapToLong(Listed::sizeBytes).sum(),
             found.stream().mapToLong(Listed::createdMillis).reduce(changedMillis, Math::max),
             page.next().map(ListRequest.Cursor::key))
-        .countOn(files, keys - Limits.PAGE_ENTRIES);
+        .countMore(files, keys - Limits.PAGE_ENTRIES);
   }
 }

@@ -28,18 +28,19 @@ public record ListQuery(boolean deleted, Order order, ListingCursor cursor) {
       return listing.folders().stream().map(FolderSize::uncounted).toList();
     }
     List<FolderSize> sizes = FolderSize.of(files, listing.folders());
-    return sorts(listing, sizes)
+    return foldersAreSorted(listing, sizes)
         ? order.sort(
             sizes, it -> new Order.Key(it.folder().name(), it.sizeBytes(), it.changedMillis()))
         : sizes;
   }
 
   /// Returns whether the folders on a page are in the requested order.
-  public boolean sorts(Listing listing, List<FolderSize> sizes) {
-    boolean known =
+  public boolean foldersAreSorted(Listing listing, List<FolderSize> sizes) {
+    boolean allSizesKnown =
         cursor.first()
             && sizes.size() < Listing.PAGE_ENTRIES
             && sizes.stream().allMatch(FolderSize::complete);
-    return listing.sorted() && (known || sizes.isEmpty() || order.column() == Order.Column.NAME);
+    return listing.sorted()
+        && (allSizesKnown || sizes.isEmpty() || order.column() == Order.Column.NAME);
   }
 }

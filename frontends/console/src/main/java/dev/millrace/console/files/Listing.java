@@ -32,7 +32,8 @@ public record Listing(
 
   /// Returns a page of a folder's direct children. Subfolders come first, sorted by name.
   static Listing of(Files files, Folder folder, Order order, ListingCursor from) {
-    Optional<Listing> all = from.after().isEmpty() ? whole(files, folder, order) : Optional.empty();
+    Optional<Listing> all =
+        from.after().isEmpty() ? readAllSorted(files, folder, order) : Optional.empty();
     if (all.isPresent()) {
       return all.get().page(from.skipped());
     }
@@ -42,7 +43,7 @@ public record Listing(
 
   /// Returns all direct children of a folder in sorted order, or empty if there are too many to
   /// sort.
-  static Optional<Listing> whole(Files files, Folder folder, Order order) {
+  static Optional<Listing> readAllSorted(Files files, Folder folder, Order order) {
     List<Folder> folders = new ArrayList<>();
     List<Listed> entries = new ArrayList<>();
     String after = "";

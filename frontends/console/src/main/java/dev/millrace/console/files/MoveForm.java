@@ -71,11 +71,11 @@ public final class MoveForm {
     this.preview = new ChangePreview(request);
     this.action = selection.folder().url(action);
     fields.put(field, value);
-    keep("join", "numbered");
+    carryOver("join", "numbered");
   }
 
   /// Carries these form fields over to the next request.
-  private void keep(String... names) {
+  private void carryOver(String... names) {
     for (String name : names) {
       form.optional(name).ifPresent(value -> fields.put(name, value));
     }
@@ -83,12 +83,13 @@ public final class MoveForm {
 
   static void addTo(Routes routes) {
     routes.post(
-        "/files/{bucket}/rename-dialog", request -> request.dialog("files/rename", one(request)));
+        "/files/{bucket}/rename-dialog",
+        request -> request.dialog("files/rename", singleSelection(request)));
     routes.post("/files/{bucket}/rename", MoveForm::rename);
     routes.post("/files/{bucket}/move", MoveForm::move);
   }
 
-  private static Selection one(ConsoleRequest request) {
+  private static Selection singleSelection(ConsoleRequest request) {
     Selection selection = Selection.of(request);
     if (selection.size() != 1 || selection.keys().getFirst().isEmpty()) {
       throw invalid("Select a single file or folder to rename");
@@ -97,7 +98,7 @@ public final class MoveForm {
   }
 
   private static void rename(ConsoleRequest request) {
-    Selection selection = one(request);
+    Selection selection = singleSelection(request);
     var from = new KeyScope(selection.folder().bucket(), selection.paths().getFirst());
     String name = FileChanges.checkedName(request.form().required("name"));
     var to =
@@ -134,11 +135,12 @@ public final class MoveForm {
     }
     var parts = new Renames(request.files(), renames, fields.containsKey("numbered"));
     int index = Math.clamp(form.number("part").orElse(0L), 0, parts.partCount() - 1);
-    Optional<String> begun = form.optional("move");
+    Optional<String> runningMoveId = form.optional("move");
     Optional<Progress> progress;
-    if (begun.isPresent()) {
+    if (runningMoveId.isPresent()) {
       progress =
-          Optional.of(request.call(MoveOperations.ADVANCE, new MoveOperations.MoveId(begun.get())));
+          Optional.of(
+              request.call(MoveOperations.ADVANCE, new MoveOperations.MoveId(runningMoveId.get())));
     } else if (index > 0) {
       progress = Optional.of(start(parts.part(index)));
     } else {
@@ -227,7 +229,7 @@ public final class MoveForm {
   /// Adds the totals of earlier parts to the current part's progress, and records where the next
   /// request continues.
   private Progress ofAllParts(Progress part, int index, int partCount) {
-    keep("conflicts", "rights", "confirmed", "problem", "cutoff");
+    carryOver("conflicts", "rights", "confirmed", "problem", "cutoff");
     lastPart = index == partCount - 1;
     fields.put("part", Integer.toString(part.done() ? index + 1 : index));
     fields.put("move", part.done() ? "" : part.id());

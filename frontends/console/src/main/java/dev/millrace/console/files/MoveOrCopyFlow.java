@@ -34,7 +34,7 @@ import java.util.stream.Stream;
 public final class MoveOrCopyFlow {
   /// Each selected item costs several commits, so it counts as this many files towards the limit of
   /// one request.
-  private static final int ROWS_OF_A_NAME = 10;
+  private static final int ROWS_PER_SELECTED_ITEM = 10;
 
   /// The dialog that asks for the destination folder.
   ///
@@ -56,7 +56,8 @@ public final class MoveOrCopyFlow {
 
   /// The last copied key of the item being copied.
   private Optional<String> after;
-  private long count;
+
+  private long copiedFiles;
 
   private MoveOrCopyFlow(ConsoleRequest request) {
     Form form = request.form();
@@ -89,33 +90,37 @@ public final class MoveOrCopyFlow {
   private void run() {
     List<Renamed> paths = selection.into(target);
     if (index == 0 && after.isEmpty()) {
-      check();
+      requireTargetOutsideSelection();
       var fields = Map.of("items", selection.items(), "target", Url.encode(target.path()));
       if (preview.respondIfUnconfirmed(
           "Copy", target.bucket(), paths.stream().flatMap(this::arrivals), fields)) {
         return;
       }
     }
-    for (int rows = 0; rows + count < Batch.ROWS && index < paths.size(); rows += ROWS_OF_A_NAME) {
+    for (int rows = 0;
+        rows + copiedFiles < Batch.ROWS && index < paths.size();
+        rows += ROWS_PER_SELECTED_ITEM) {
       after = copy(paths.get(index));
       if (after.isEmpty()) {
         index++;
         newPath = Optional.empty();
       }
     }
-    if (FileChanges.continues(
-        request, "/copy", "Copying", position(), count, preview.nextFields(Map.of()))) {
+    if (FileChanges.continueIfUnfinished(
+        request, "/copy", "Copying", position(), copiedFiles, preview.nextFields(Map.of()))) {
       return;
     }
     selection.keepFolder(files);
     preview.done(
         "Copied %s to %s"
-            .formatted(FileChanges.total(request, count), request.formats().name(target.name())),
+            .formatted(
+                FileChanges.formatTotalFiles(request, copiedFiles),
+                request.formats().name(target.name())),
         selection.folder().url());
   }
 
   /// Rejects copying a folder into itself, before anything has been changed.
-  private void check() {
+  private void requireTargetOutsideSelection() {
     for (Folder folder : selection.folders()) {
       if (target.path().startsWith(source + "/" + folder.prefix())) {
         throw invalid(
@@ -128,11 +133,11 @@ public final class MoveOrCopyFlow {
   private Stream<Arrival> arrivals(Renamed item) {
     String path = item.from().path();
     String to = Listing.freePath(files, target.bucket(), item.to().path());
-    var one =
+    var itemSelection =
         item.from().folder()
             ? new Selection(selection.folder(), List.of(), List.of(new Folder(source, path)))
             : new Selection(selection.folder(), List.of(new ObjectKey(path)), List.of());
-    return Batch.all(files, one, false)
+    return Batch.all(files, itemSelection, false)
         .flatMap(batch -> preview.unchanged(source, batch, _ -> {}).entries().stream())
         .map(it ->
             new Arrival(
@@ -171,13 +176,13 @@ public final class MoveOrCopyFlow {
   /// may have saved a file in the new folder since an earlier batch created it.
   private void copy(List<Listed> entries, String path, String to) {
     Batch batch = preview.unchanged(source, new Batch(entries, Map.of(), List.of()), preview::skip);
-    Set<ObjectKey> taken =
+    Set<ObjectKey> changedDestinations =
         preview.changed(
             target.bucket(), batch.entries().stream().map(it -> destination(it, path, to)));
-    taken.forEach(preview::skip);
-    count +=
+    changedDestinations.forEach(preview::skip);
+    copiedFiles +=
         batch
-            .filter(it -> !taken.contains(destination(it, path, to)))
+            .filter(it -> !changedDestinations.contains(destination(it, path, to)))
             .apply(entry -> {
               files.copy(entry.in(source), target.bucket(), destination(entry, path, to));
               return Optional.of(entry).filter(it -> !it.folderMarker());

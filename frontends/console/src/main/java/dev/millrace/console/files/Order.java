@@ -52,13 +52,13 @@ public record Order(Column column, boolean descending) {
   }
 
   Comparator<Key> comparator() {
-    Comparator<Key> rising =
+    Comparator<Key> ascending =
         switch (column) {
           case NAME -> Comparator.comparing(Key::name);
           case SIZE -> Comparator.comparingLong(Key::sizeBytes);
           case TIME -> Comparator.comparingLong(Key::changedMillis);
         };
-    return (descending ? rising.reversed() : rising).thenComparing(Key::name);
+    return (descending ? ascending.reversed() : ascending).thenComparing(Key::name);
   }
 
   <T> List<T> sort(List<T> entries, Function<T, Key> key) {

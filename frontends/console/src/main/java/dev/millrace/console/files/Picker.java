@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 public record Picker(boolean inputs, Optional<Folder> open, Listing listing, List<String> chosen) {
   public static void addTo(Routes routes) {
     // Use POST, because the picked inputs may not fit into a URL.
-    routes.post("/picker", Picker::walk);
+    routes.post("/picker", Picker::browse);
     routes.post("/picker/new-folder", Picker::makeFolder);
   }
 
@@ -64,11 +64,11 @@ public record Picker(boolean inputs, Optional<Folder> open, Listing listing, Lis
       throw invalid("Enter a name for the new folder");
     }
     Folder folder = target(request);
-    folder.keep(request.files());
+    folder.ensureExists(request.files());
     request.fragment("files/picker", of(request, false, Optional.of(folder), List.of()));
   }
 
-  private static void walk(ConsoleRequest request) {
+  private static void browse(ConsoleRequest request) {
     boolean inputs = request.query().checked("inputs");
     Optional<Folder> open = request.query().optional("open").map(Folder::parse);
     request.fragment(

@@ -22,8 +22,8 @@ import java.util.stream.Collectors;
 
 /// The beginning of a file, in a form that a page can show.
 public sealed interface Preview {
-  long IMAGE_BYTES = 20 * ByteUnits.MIB;
-  int COLUMNS = 50;
+  long MAX_IMAGE_BYTES = 20 * ByteUnits.MIB;
+  int MAX_COLUMNS = 50;
 
   /// How many bytes are read to detect a table's format. A SQL query reads the same amount.
   int TABLE_HEAD_BYTES = 1 << 20;
@@ -72,21 +72,21 @@ public sealed interface Preview {
   /// A file whose bytes could not be read.
   record Unreadable() implements Preview {}
 
-  /// Builds a preview from about the first `mostBytes` of a text file, showing at most `mostLines`
+  /// Builds a preview from about the first `maxBytes` of a text file, showing at most `maxLines`
   /// lines or rows.
-  static Preview of(Files files, ObjectInfo file, int mostBytes, int mostLines) {
-    return of(files, file, mostBytes, mostLines, 0);
+  static Preview of(Files files, ObjectInfo file, int maxBytes, int maxLines) {
+    return of(files, file, maxBytes, maxLines, 0);
   }
 
   /// Builds a preview, showing the sheet with the given index if the file is a workbook.
-  static Preview of(Files files, ObjectInfo file, int mostBytes, int mostLines, int sheet) {
+  static Preview of(Files files, ObjectInfo file, int maxBytes, int maxLines, int sheet) {
     FileType type = FileType.of(file.key());
     if (file.sizeBytes() == 0) {
       return new None();
     }
     if (converts(file.key())
         && (type.mediaType().isEmpty()
-            || file.sizeBytes() > IMAGE_BYTES
+            || file.sizeBytes() > MAX_IMAGE_BYTES
             || isDeepPng(files, file))) {
       return new Converted();
     }
@@ -95,33 +95,33 @@ public sealed interface Preview {
       if (!media.startsWith("image/")) {
         return new Media(media);
       }
-      return file.sizeBytes() <= IMAGE_BYTES ? new Image() : new None();
+      return file.sizeBytes() <= MAX_IMAGE_BYTES ? new Image() : new None();
     }
     if (type.equals(FileType.PARQUET)) {
       return new Parquet();
     }
     if (type.equals(FileType.WORKBOOK)) {
-      return workbook(files, file, sheet, mostLines);
+      return workbook(files, file, sheet, maxLines);
     }
     boolean isTable = type.equals(FileType.TABLE);
-    byte[] head = head(files, file, isTable ? TABLE_HEAD_BYTES : mostBytes);
+    byte[] head = head(files, file, isTable ? TABLE_HEAD_BYTES : maxBytes);
     String text =
-        TextDecoder.decode(Arrays.copyOf(head, Math.min(head.length, mostBytes))).orElse("");
+        TextDecoder.decode(Arrays.copyOf(head, Math.min(head.length, maxBytes))).orElse("");
     if (text.isEmpty()) {
       return new None();
     }
-    boolean whole = file.sizeBytes() <= mostBytes;
+    boolean whole = file.sizeBytes() <= maxBytes;
     if (!whole && text.contains("\n")) {
       text = text.substring(0, text.lastIndexOf('\n') + 1);
     }
-    Preview lines = lines(text, whole, mostLines);
+    Preview lines = lines(text, whole, maxLines);
     return isTable
         ? table(
                 Source.of(file.key().value(), head),
                 text.lines().count(),
                 text.length(),
                 whole,
-                mostLines)
+                maxLines)
             .orElse(lines)
         : lines;
   }
@@ -137,34 +137,34 @@ public sealed interface Preview {
     return header.length > depthOffset && header[1] == 'P' && header[depthOffset] == Short.SIZE;
   }
 
-  private static byte[] head(Files files, ObjectInfo file, int mostBytes) {
+  private static byte[] head(Files files, ObjectInfo file, int maxBytes) {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-    files.get(file.ref(), new ByteRange.Between(0, mostBytes - 1L), bytes);
+    files.get(file.ref(), new ByteRange.Between(0, maxBytes - 1L), bytes);
     return bytes.toByteArray();
   }
 
-  private static Preview workbook(Files files, ObjectInfo file, int index, int mostRows) {
+  private static Preview workbook(Files files, ObjectInfo file, int index, int maxRows) {
     if (file.sizeBytes() > WorkbookHead.MAX_BYTES) {
       return new None();
     }
     return WorkbookHead.read(
-            () -> head(files, file, WorkbookHead.MAX_BYTES), index, mostRows + 1, COLUMNS + 1)
+            () -> head(files, file, WorkbookHead.MAX_BYTES), index, maxRows + 1, MAX_COLUMNS + 1)
         .map(head -> {
-          Preview rows = clipped(List.of(), head.rows(), true, mostRows);
+          Preview rows = clipped(List.of(), head.rows(), true, maxRows);
           return head.sheets().size() == 1 ? rows : new Sheet(head.sheets(), index, rows);
         })
         .orElseGet(None::new);
   }
 
-  private static Preview lines(String text, boolean whole, int mostLines) {
+  private static Preview lines(String text, boolean whole, int maxLines) {
     return new Lines(
-        text.lines().limit(mostLines).collect(Collectors.joining("\n")),
-        whole && text.lines().count() <= mostLines);
+        text.lines().limit(maxLines).collect(Collectors.joining("\n")),
+        whole && text.lines().count() <= maxLines);
   }
 
   /// Parses the first lines of a file as a table. Returns empty if they don't contain one.
   private static Optional<Preview> table(
-      Source file, long lines, int cellChars, boolean whole, int mostRows) {
+      Source file, long lines, int cellChars, boolean whole, int maxRows) {
     TableHead head;
     try {
       head = TableHead.of(file, Dialect.UNKNOWN, () -> {});
@@ -172,7 +172,7 @@ public sealed interface Preview {
       return Optional.empty();
     }
     int first = head.rows().indexOf(head.first());
-    if (head.first().number() > lines || first >= mostRows) {
+    if (head.first().number() > lines || first >= maxRows) {
       return Optional.empty();
     }
     List<List<String>> rows = new ArrayList<>();
@@ -188,18 +188,18 @@ public sealed interface Preview {
                 .toList())
         .forEach(rows::add);
     List<String> title = head.rows().stream().limit(first).map(Rows.Line::text).toList();
-    return Optional.of(clipped(title, rows, whole, mostRows));
+    return Optional.of(clipped(title, rows, whole, maxRows));
   }
 
   private static Preview clipped(
-      List<String> title, List<List<String>> rows, boolean whole, int mostRows) {
+      List<String> title, List<List<String>> rows, boolean whole, int maxRows) {
     if (rows.isEmpty()) {
       return new None();
     }
-    boolean fits = rows.size() <= mostRows && rows.stream().allMatch(r -> r.size() <= COLUMNS);
+    boolean fits = rows.size() <= maxRows && rows.stream().allMatch(r -> r.size() <= MAX_COLUMNS);
     return new Table(
         title,
-        rows.stream().limit(mostRows).map(row -> row.stream().limit(COLUMNS).toList()).toList(),
+        rows.stream().limit(maxRows).map(row -> row.stream().limit(MAX_COLUMNS).toList()).toList(),
         whole && fits);
   }
 

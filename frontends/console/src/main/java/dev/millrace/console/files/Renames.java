@@ -31,9 +31,9 @@ final class Renames {
   private final List<List<Renamed>> parts = new ArrayList<>();
 
   /// The requested new names, which a numbered name must avoid.
-  private final Set<KeyScope> claims = new HashSet<>();
+  private final Set<KeyScope> requestedNames = new HashSet<>();
 
-  private final Map<KeyScope, Integer> numbers = new HashMap<>();
+  private final Map<KeyScope, Integer> numbersTriedByName = new HashMap<>();
 
   /// @param keepsBoth whether to add a number to a new name that is already taken
   Renames(Files files, List<Renamed> all, boolean keepsBoth) {
@@ -49,7 +49,7 @@ final class Renames {
       }
       parts.getLast().add(one);
       bytes += (one.from().path() + one.to().path()).getBytes(UTF_8).length;
-      claims.add(one.to());
+      requestedNames.add(one.to());
     }
   }
 
@@ -61,7 +61,7 @@ final class Renames {
   /// up new numbers.
   List<Renamed> part(int index) {
     return parts.get(index).stream()
-        .map(it -> isTaken(it) ? new Renamed(it.from(), unused(it.to())) : it)
+        .map(it -> isTaken(it) ? new Renamed(it.from(), unusedNumberedName(it.to())) : it)
         .toList();
   }
 
@@ -78,14 +78,17 @@ final class Renames {
 
   /// Returns a numbered name that not even a deleted file has, so that two files never share a
   /// version history.
-  private KeyScope unused(KeyScope wanted) {
+  private KeyScope unusedNumberedName(KeyScope wanted) {
     while (true) {
       var name =
           new KeyScope(
               wanted.bucket(),
-              KeyPaths.numbered(wanted.path(), 1 + numbers.merge(wanted, 1, Integer::sum)));
+              KeyPaths.numbered(
+                  wanted.path(), 1 + numbersTriedByName.merge(wanted, 1, Integer::sum)));
       var first = new ListRequest(name.bucket(), name.path(), "", true, Optional.empty(), 1);
-      if (!claims.contains(name) && files.list(first).entries().isEmpty() && !hasAnalysis(name)) {
+      if (!requestedNames.contains(name)
+          && files.list(first).entries().isEmpty()
+          && !hasAnalysis(name)) {
         return name;
       }
     }

@@ -42,7 +42,7 @@ public record Search(
     String sort,
     boolean deleted) {
   /// The time limit for sorting or selecting matches, both of which need all matches.
-  private static final Duration LONGEST_WALK = Duration.ofSeconds(20);
+  private static final Duration FULL_SEARCH_TIME_LIMIT = Duration.ofSeconds(20);
 
   /// A page of matches.
   ///
@@ -96,12 +96,12 @@ public record Search(
 
   /// Returns a page of matches. An unsorted search takes a single step, but a sorted one must look
   /// at all matches.
-  Page read(ConsoleRequest request, ListingCursor cursor, int most) {
+  Page read(ConsoleRequest request, ListingCursor cursor, int maxMatches) {
     if (!sort.isEmpty()) {
       return sorted(request, Math.clamp(cursor.skipped(), 0, Listing.SORTED_ENTRIES));
     }
     Found found =
-        request.call(FindOperations.FIND, find(request).step(given(cursor.after()), most));
+        request.call(FindOperations.FIND, find(request).step(nonEmpty(cursor.after()), maxMatches));
     return new Page(
         found.matches(), found.next().isEmpty(), found.next().map(ListingCursor::afterKey));
   }
@@ -137,7 +137,7 @@ public record Search(
 
   /// Passes each step's matches to `action`, and returns whether the search finished in time.
   boolean walk(ConsoleRequest request, Consumer<List<Match>> action) {
-    return walk(request, LONGEST_WALK, action);
+    return walk(request, FULL_SEARCH_TIME_LIMIT, action);
   }
 
   /// Passes the matches to `action`, but starts no further step after `timeLimit`.
@@ -156,11 +156,11 @@ public record Search(
     ZoneId zone = request.formats().zone();
     try {
       return new Find(
-          given(words),
-          given(in),
-          given(kind).map(it -> FileKind.valueOf(it.toUpperCase(Locale.ROOT))),
-          given(from).map(day -> startMillis(LocalDate.parse(day), zone)),
-          given(to).map(day -> startMillis(LocalDate.parse(day).plusDays(1), zone)),
+          nonEmpty(words),
+          nonEmpty(in),
+          nonEmpty(kind).map(it -> FileKind.valueOf(it.toUpperCase(Locale.ROOT))),
+          nonEmpty(from).map(day -> startMillis(LocalDate.parse(day), zone)),
+          nonEmpty(to).map(day -> startMillis(LocalDate.parse(day).plusDays(1), zone)),
           Optional.empty(),
           0,
           Optional.of(deleted));
@@ -173,7 +173,7 @@ public record Search(
     return day.atStartOfDay(zone).toInstant().toEpochMilli();
   }
 
-  private static Optional<String> given(String text) {
+  private static Optional<String> nonEmpty(String text) {
     return Optional.of(text).filter(it -> !it.isEmpty());
   }
 }

@@ -37,14 +37,14 @@ public final class SearchPages {
   static void addTo(Routes routes) {
     routes.get("/find", request -> show(request, Search.of(request.query())));
     routes.get("/find/all", SearchPages::selectAll);
-    routes.post("/find/selection/{action}", SearchPages::act);
+    routes.post("/find/selection/{action}", SearchPages::forwardSelectionAction);
   }
 
   static void show(ConsoleRequest request, Search search) {
     ListingCursor cursor = ListingCursor.of(request.query());
-    int before =
+    int alreadyShown =
         Math.clamp(request.query().number("shown").orElse(0L), 0, Listing.PAGE_ENTRIES - 1);
-    Search.Page page = search.read(request, cursor, Listing.PAGE_ENTRIES - before);
+    Search.Page page = search.read(request, cursor, Listing.PAGE_ENTRIES - alreadyShown);
     List<String> places =
         Stream.concat(
                 Stream.of(search.near(), search.in()),
@@ -55,7 +55,8 @@ public final class SearchPages {
             .distinct()
             .toList();
     request.page(
-        "files/search", new View(search, cursor, page, before + page.matches().size(), places));
+        "files/search",
+        new View(search, cursor, page, alreadyShown + page.matches().size(), places));
   }
 
   /// Returns the value that represents a match in a selection. Buckets, and single files shared by
@@ -78,7 +79,7 @@ public final class SearchPages {
                 request,
                 matches -> {
                   matches.forEach(match -> item(match).ifPresent(items::add));
-                  Selection.requireFew(items.size());
+                  Selection.requireWithinLimit(items.size());
                 });
     if (!complete) {
       throw invalid("The search timed out. Choose a folder under Location to narrow it");
@@ -87,7 +88,7 @@ public final class SearchPages {
   }
 
   /// Forwards an action on selected matches to the route of their common parent folder.
-  private static void act(ConsoleRequest request) {
+  private static void forwardSelectionAction(ConsoleRequest request) {
     Folder folder = Selection.commonFolder(request.form());
     request.repeatAt(Actions.of(request, folder).url("/" + Url.encode(request.path("action"))));
   }

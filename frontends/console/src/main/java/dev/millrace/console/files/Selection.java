@@ -28,7 +28,7 @@ import java.util.stream.Stream;
 /// @param folder the folder being displayed
 public record Selection(Folder folder, List<ObjectKey> files, List<Folder> folders) {
   /// The maximum number of selected items. A folder counts as one item.
-  static final int MAX_NAMES = Listing.SORTED_ENTRIES;
+  static final int MAX_ITEMS = Listing.SORTED_ENTRIES;
 
   private record Item(BucketName bucket, String path, boolean folder) {
     static Stream<Item> in(Form form) {
@@ -37,9 +37,9 @@ public record Selection(Folder folder, List<ObjectKey> files, List<Folder> folde
               .flatMap(Pattern.compile(" ")::splitAsStream)
               .filter(it -> !it.isEmpty())
               .distinct()
-              .limit(MAX_NAMES + 1L)
+              .limit(MAX_ITEMS + 1L)
               .toList();
-      requireFew(texts.size());
+      requireWithinLimit(texts.size());
       return texts.stream()
           .map(it -> it.split("/", 3))
           .map(parts ->
@@ -58,14 +58,16 @@ public record Selection(Folder folder, List<ObjectKey> files, List<Folder> folde
     Set<String> files = new LinkedHashSet<>(form.decoded("file"));
     Set<String> folders = new LinkedHashSet<>(form.decoded("subfolder"));
     List<Item> items = Item.in(form).toList();
-    Set<String> outer =
+    Set<String> selectedFolderPaths =
         items.stream().filter(Item::folder).map(Item::path).collect(Collectors.toSet());
     for (Item item : items) {
       if (!item.bucket().equals(folder.bucket())) {
         throw invalid("Select files from one bucket. You can choose the bucket under Location");
       }
       if (new KeyScope(item.bucket(), item.path())
-          .withAncestors().stream().skip(1).noneMatch(it -> outer.contains(it.path()))) {
+          .withAncestors().stream()
+              .skip(1)
+              .noneMatch(it -> selectedFolderPaths.contains(it.path()))) {
         (item.folder() ? folders : files).add(item.path());
       }
     }
@@ -92,8 +94,8 @@ public record Selection(Folder folder, List<ObjectKey> files, List<Folder> folde
     return invalid("Select at least one file or folder");
   }
 
-  static void requireFew(int names) {
-    if (names > MAX_NAMES) {
+  static void requireWithinLimit(int names) {
+    if (names > MAX_ITEMS) {
       throw tooMany();
     }
   }
@@ -101,7 +103,7 @@ public record Selection(Folder folder, List<ObjectKey> files, List<Folder> folde
   static MillraceException tooMany() {
     return new MillraceException(
         ErrorCode.TOO_LARGE,
-        "Select at most " + MAX_NAMES + " items, or select the folder that contains them");
+        "Select at most " + MAX_ITEMS + " items, or select the folder that contains them");
   }
 
   /// Encodes a file or folder, including its bucket, as a string without spaces.
@@ -166,7 +168,7 @@ public record Selection(Folder folder, List<ObjectKey> files, List<Folder> folde
   void keepFolder(Files stored) {
     try {
       if (!folders.contains(folder) && !Listing.exists(stored, folder.bucket(), folder.prefix())) {
-        folder.keep(stored);
+        folder.ensureExists(stored);
       }
     } catch (MillraceException _) {
       // The action itself succeeded, even if the user lacks the permission or the space to write a

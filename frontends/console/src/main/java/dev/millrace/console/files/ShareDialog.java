@@ -26,7 +26,7 @@ public final class ShareDialog {
     routes.post(
         "/files/{bucket}/upload-link-dialog",
         request -> request.dialog("share/ask", Selection.of(request)));
-    routes.post("/files/{bucket}/upload-link", ShareDialog::askForFiles);
+    routes.post("/files/{bucket}/upload-link", ShareDialog::createUploadLink);
   }
 
   private static void share(ConsoleRequest request) {
@@ -41,7 +41,7 @@ public final class ShareDialog {
                     .map(it -> new LinkOperations.Item(bucket, it.prefix(), Optional.empty())))
             .toList();
     LinkOperations.Item first = items.getFirst();
-    Optional<Long> life = form.number("days").map(TimeUnit.DAYS::toMillis);
+    Optional<Long> lifetimeMillis = form.number("days").map(TimeUnit.DAYS::toMillis);
     Optional<Long> limit = form.number("limit");
     Optional<String> password = form.optional("password");
     request.dialog(
@@ -50,14 +50,14 @@ public final class ShareDialog {
             ? request.call(
                 LinkOperations.CREATE_LINK,
                 new LinkOperations.CreateLink(
-                    bucket, first.path(), first.version(), life, limit, password))
+                    bucket, first.path(), first.version(), lifetimeMillis, limit, password))
             : request.call(
                 LinkOperations.CREATE_BUNDLE_LINK,
                 new LinkOperations.CreateBundleLink(
-                    items, life, limit, password, Optional.of(true))));
+                    items, lifetimeMillis, limit, password, Optional.of(true))));
   }
 
-  private static void askForFiles(ConsoleRequest request) {
+  private static void createUploadLink(ConsoleRequest request) {
     Selection selection = Selection.of(request);
     Form form = request.form();
     Link link =
@@ -76,10 +76,10 @@ public final class ShareDialog {
   private static LinkOperations.Item item(ConsoleRequest request, ObjectRef file) {
     String path = file.key().value();
     // A key that ends with a slash needs a version, or the link would share all of that folder.
-    boolean fixed = !request.form().checked("newest") || path.endsWith("/");
+    boolean pinVersion = !request.form().checked("newest") || path.endsWith("/");
     return new LinkOperations.Item(
         file.bucket(),
         path,
-        fixed ? Optional.of(request.files().stat(file).id()) : Optional.empty());
+        pinVersion ? Optional.of(request.files().stat(file).id()) : Optional.empty());
   }
 }

@@ -10,7 +10,7 @@ import java.util.Optional;
 
 /// Reads the beginning of a file as UTF-8, UTF-16 or Windows-1252.
 final class TextDecoder {
-  private static final char UNKNOWN = '\uFFFD';
+  private static final char REPLACEMENT_CHARACTER = '\uFFFD';
 
   private TextDecoder() {}
 
@@ -18,13 +18,13 @@ final class TextDecoder {
   /// than 5% of the characters are undecodable or unusual control characters.
   static Optional<String> decode(byte[] bytes) {
     String text = new String(bytes, charset(bytes)).replaceFirst("^\uFEFF", "");
-    long strange = text.chars().filter(TextDecoder::isStrange).count();
-    boolean isText = text.indexOf('\0') < 0 && strange <= text.length() / 20;
+    long nonTextCount = text.chars().filter(TextDecoder::isNonText).count();
+    boolean isText = text.indexOf('\0') < 0 && nonTextCount <= text.length() / 20;
     return isText ? Optional.of(text) : Optional.empty();
   }
 
-  private static boolean isStrange(int c) {
-    return c == UNKNOWN || (c < ' ' && "\t\n\f\r\033".indexOf(c) < 0);
+  private static boolean isNonText(int c) {
+    return c == REPLACEMENT_CHARACTER || (c < ' ' && "\t\n\f\r\033".indexOf(c) < 0);
   }
 
   private static Charset charset(byte[] bytes) {
@@ -39,7 +39,7 @@ final class TextDecoder {
     // Tolerate a few invalid UTF-8 characters, which may be damaged or truncated. Windows-1252 text
     // almost never forms valid multibyte sequences.
     String text = new String(bytes, UTF_8);
-    long invalid = text.chars().filter(c -> c == UNKNOWN).count();
+    long invalid = text.chars().filter(c -> c == REPLACEMENT_CHARACTER).count();
     return 2 * invalid <= text.chars().filter(c -> c >= 0x80).count()
         ? UTF_8
         : Charset.forName("windows-1252");

@@ -45,9 +45,9 @@ public final class TrashPages {
     int index = Math.clamp(form.number("index").orElse(0L), 0, paths.size());
     Optional<String> after = form.decoded("after").stream().findFirst();
     long count = 0;
-    long locked = form.number("locked").orElse(0L);
-    Map<String, String> next = Map.of();
-    for (; index < paths.size() && next.isEmpty(); index++) {
+    long lockedFiles = form.number("locked").orElse(0L);
+    Map<String, String> nextRequestFields = Map.of();
+    for (; index < paths.size() && nextRequestFields.isEmpty(); index++) {
       TrashOperations.Purged purged =
           request.call(
               TrashOperations.PURGE,
@@ -56,23 +56,28 @@ public final class TrashPages {
                   after,
                   form.number("planned")));
       count += purged.files();
-      locked += purged.locked();
+      lockedFiles += purged.locked();
       after = purged.next();
       if (after.isPresent()) {
-        next = Map.of("index", Integer.toString(index), "after", Url.encode(after.get()));
+        nextRequestFields =
+            Map.of("index", Integer.toString(index), "after", Url.encode(after.get()));
       }
     }
-    if (!FileChanges.continues(
+    if (!FileChanges.continueIfUnfinished(
         request,
         "/purge",
         "Deleting permanently",
-        next,
+        nextRequestFields,
         count,
-        Map.of("locked", Long.toString(locked), "planned", form.text("planned")))) {
+        Map.of("locked", Long.toString(lockedFiles), "planned", form.text("planned")))) {
       request.done(
-          "Permanently deleted %s".formatted(FileChanges.total(request, count))
+          "Permanently deleted %s".formatted(FileChanges.formatTotalFiles(request, count))
               + FileChanges.sentence(
-                  request, locked, "file", "is locked and was kept", "are locked and were kept"),
+                  request,
+                  lockedFiles,
+                  "file",
+                  "is locked and was kept",
+                  "are locked and were kept"),
           selection.folder().url("", "deleted", 1));
     }
   }

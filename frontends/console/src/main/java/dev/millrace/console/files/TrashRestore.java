@@ -37,7 +37,7 @@ final class TrashRestore {
   private final Optional<Long> undoneMillis;
 
   /// The fields for the next request: which deletions to undo, and the totals so far.
-  private final Map<String, String> kept = new HashMap<>();
+  private final Map<String, String> nextRequestFields = new HashMap<>();
 
   TrashRestore(ConsoleRequest request) {
     this.request = request;
@@ -51,79 +51,87 @@ final class TrashRestore {
   }
 
   void run() {
-    Predicate<Listed> wanted = ofDeletion();
-    if (form.number("done").isEmpty() && respondIfUnconfirmed(wanted)) {
+    Predicate<Listed> shouldRestore = markersToRemove();
+    if (form.number("done").isEmpty() && respondIfUnconfirmed(shouldRestore)) {
       return;
     }
     Batch batch = candidates(Batch.read(files, selection, form, true), preview::skip);
     List<Arrival> restored =
-        batch.apply(entry -> arrival(entry, wanted).filter(it -> restore(entry, it)));
+        batch.apply(entry -> arrival(entry, shouldRestore).filter(it -> restore(entry, it)));
     long count = FileChanges.countFiles(restored.stream().map(Arrival::key));
-    long beside =
-        total("beside", restored.stream().filter(it -> it.source().isPresent()).map(Arrival::key));
-    long left =
-        total(
+    long restoredAsCopies =
+        addToTotal(
+            "beside", restored.stream().filter(it -> it.source().isPresent()).map(Arrival::key));
+    long deletedEarlier =
+        addToTotal(
             "left",
             batch.entries().stream()
-                .filter(it -> it.deleteMarker() && !wanted.test(it))
+                .filter(it -> it.deleteMarker() && !shouldRestore.test(it))
                 .map(Listed::key));
-    long covered =
-        total(
+    long blockedByNewerFile =
+        addToTotal(
             "covered",
             batch.covered().stream()
-                .filter(it -> undoneMillis.isEmpty() || wanted.test(it))
+                .filter(it -> undoneMillis.isEmpty() || shouldRestore.test(it))
                 .map(Listed::key));
-    if (FileChanges.continues(
-        request, "/undelete", "Restoring", batch.next(), count, preview.nextFields(kept))) {
+    if (FileChanges.continueIfUnfinished(
+        request,
+        "/undelete",
+        "Restoring",
+        batch.next(),
+        count,
+        preview.nextFields(nextRequestFields))) {
       return;
     }
     long links = request.call(TrashOperations.RESUME_LINKS, FileChanges.paths(selection)).links();
     preview.done(
         "Restored "
-            + FileChanges.total(request, count)
+            + FileChanges.formatTotalFiles(request, count)
             + sentence(
-                beside,
+                restoredAsCopies,
                 "was restored as a numbered copy, because its name is in use",
                 "were restored as numbered copies, because their names are in use")
             + sentence(
-                covered,
+                blockedByNewerFile,
                 "stays in the trash, because its name is in use: select it there to restore a copy",
                 "stay in the trash, because their names are in use: select them there to restore copies")
             + FileChanges.sentence(request, links, "link", "works again", "work again")
             + sentence(
-                undoneMillis.isPresent() ? 0 : left,
+                undoneMillis.isPresent() ? 0 : deletedEarlier,
                 "deleted earlier stays in the trash",
                 "deleted earlier stay in the trash"),
         selection.folder().url());
   }
 
-  private boolean respondIfUnconfirmed(Predicate<Listed> wanted) {
-    Map<String, String> fields = new HashMap<>(kept);
+  private boolean respondIfUnconfirmed(Predicate<Listed> shouldRestore) {
+    Map<String, String> fields = new HashMap<>(nextRequestFields);
     fields.put("items", selection.items());
     Stream<Arrival> arrivals =
         Batch.all(files, selection, true)
             .flatMap(batch -> candidates(batch, _ -> {}).entries().stream())
-            .flatMap(entry -> arrival(entry, wanted).stream());
+            .flatMap(entry -> arrival(entry, shouldRestore).stream());
     return preview.respondIfUnconfirmed("Restore", bucket, arrivals, fields, undoneMillis);
   }
 
   /// Keeps the deleted files and the individually selected ones, unless they changed after the
   /// preview.
-  private Batch candidates(Batch batch, Consumer<ObjectKey> changed) {
+  private Batch candidates(Batch batch, Consumer<ObjectKey> onChanged) {
     return preview.unchanged(
         bucket,
         batch.filter(it ->
             it.deleteMarker() || (undoneMillis.isEmpty() && selectedFiles.contains(it.key()))),
-        changed);
+        onChanged);
   }
 
   /// Returns where a deleted file will be restored, or empty if there is nothing to restore. If a
   /// newer file has taken the name, the deleted file comes back as a numbered copy.
   ///
   /// @param newest the newest entry under the file's key
-  private Optional<Arrival> arrival(Listed newest, Predicate<Listed> wanted) {
+  private Optional<Arrival> arrival(Listed newest, Predicate<Listed> shouldRestore) {
     if (newest.deleteMarker()) {
-      return Optional.of(newest).filter(wanted).map(it -> new Arrival(it.key(), Optional.empty()));
+      return Optional.of(newest)
+          .filter(shouldRestore)
+          .map(it -> new Arrival(it.key(), Optional.empty()));
     }
     String key = newest.key().value();
     return TrashRows.trash(files, bucket, key).stream()
@@ -143,9 +151,9 @@ final class TrashRestore {
     return Listing.newest(files, bucket, arrival.key().value(), false).isPresent();
   }
 
-  private long total(String field, Stream<ObjectKey> keys) {
+  private long addToTotal(String field, Stream<ObjectKey> keys) {
     long total = form.number(field).orElse(0L) + FileChanges.countFiles(keys);
-    kept.put(field, Long.toString(total));
+    nextRequestFields.put(field, Long.toString(total));
     return total;
   }
 
@@ -155,7 +163,7 @@ final class TrashRestore {
 
   /// Returns a predicate that matches the delete markers to remove: those of the deletion being
   /// undone, or else those of the selected files and of each selected folder's last deletion.
-  private Predicate<Listed> ofDeletion() {
+  private Predicate<Listed> markersToRemove() {
     if (form.number("from").isPresent()) {
       Period undone = period("", selection.folder());
       return marker -> undone.contains(marker.createdMillis());
@@ -181,8 +189,8 @@ final class TrashRestore {
             .orElseGet(() ->
                 request.call(
                     TrashOperations.LAST_DELETION, new KeyScope(folder.bucket(), folder.prefix())));
-    kept.put("from" + suffix, Long.toString(period.fromMillis()));
-    kept.put("to" + suffix, Long.toString(period.toMillis()));
+    nextRequestFields.put("from" + suffix, Long.toString(period.fromMillis()));
+    nextRequestFields.put("to" + suffix, Long.toString(period.toMillis()));
     return period;
   }
 }

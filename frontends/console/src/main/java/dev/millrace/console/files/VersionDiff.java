@@ -36,8 +36,8 @@ public record VersionDiff(ObjectInfo older, ObjectInfo newer, List<String> lines
     return new VersionDiff(older, newer, diff.stream().skip(2).toList());
   }
 
-  public long count(String sign) {
-    return lines.stream().filter(line -> line.startsWith(sign)).count();
+  public long count(String prefix) {
+    return lines.stream().filter(line -> line.startsWith(prefix)).count();
   }
 
   private static List<String> read(Files files, ObjectInfo version) {

@@ -37,18 +37,18 @@ final class BasePath {
     if (root.equals("/")) {
       return html;
     }
-    var moved = new StringBuilder();
-    int copied = 0;
+    var rewritten = new StringBuilder();
+    int copiedUpTo = 0;
     Matcher attribute = ATTRIBUTE.matcher(html);
     for (Matcher tag = TAG.matcher(html); tag.find(); ) {
       attribute.region(tag.start(), tag.end());
       while (attribute.find()) {
         if (attribute.group(2) != null && ATTRIBUTES.contains(attribute.group(1))) {
-          moved.append(html, copied, attribute.start(2)).append(root);
-          copied = attribute.end(2);
+          rewritten.append(html, copiedUpTo, attribute.start(2)).append(root);
+          copiedUpTo = attribute.end(2);
         }
       }
     }
-    return moved.append(html, copied, html.length()).toString();
+    return rewritten.append(html, copiedUpTo, html.length()).toString();
   }
 }

@@ -41,9 +41,9 @@ public final class ConsoleRequest {
 
   /// The maximum form size, which fits the largest selection with names of 400 characters after
   /// double encoding.
-  private static final int FORM_BYTES = (int) (4 * ByteUnits.MIB);
+  private static final int MAX_FORM_BYTES = (int) (4 * ByteUnits.MIB);
 
-  private static final int ANONYMOUS_FORM_BYTES = (int) (64 * ByteUnits.KIB);
+  private static final int MAX_ANONYMOUS_FORM_BYTES = (int) (64 * ByteUnits.KIB);
 
   private static final Map<String, String> PAGE_HEADERS =
       Map.of(
@@ -55,7 +55,7 @@ public final class ConsoleRequest {
           "Cache-Control", "no-store");
 
   private final Exchange exchange;
-  private final Map<String, String> path;
+  private final Map<String, String> pathVariables;
   private final Access access;
   private final Clock clock;
   private final Map<String, String> headers = new HashMap<>(PAGE_HEADERS);
@@ -64,9 +64,9 @@ public final class ConsoleRequest {
   private @Nullable Form query;
   private @Nullable Formats formats;
 
-  ConsoleRequest(Exchange exchange, Map<String, String> path, Access access, Clock clock) {
+  ConsoleRequest(Exchange exchange, Map<String, String> pathVariables, Access access, Clock clock) {
     this.exchange = exchange;
-    this.path = path;
+    this.pathVariables = pathVariables;
     this.access = access;
     this.clock = clock;
     this.caller = Caller.anonymous(exchange.clientAddress());
@@ -138,7 +138,7 @@ public final class ConsoleRequest {
 
   /// Returns the value of a variable in the route's path template.
   public String path(String name) {
-    return Objects.requireNonNull(path.get(name), name);
+    return Objects.requireNonNull(pathVariables.get(name), name);
   }
 
   public Form query() {
@@ -151,7 +151,7 @@ public final class ConsoleRequest {
   /// Returns the form fields in the request body.
   public Form form() {
     if (form == null) {
-      byte[] body = exchange.body(signedIn() ? FORM_BYTES : ANONYMOUS_FORM_BYTES);
+      byte[] body = exchange.body(signedIn() ? MAX_FORM_BYTES : MAX_ANONYMOUS_FORM_BYTES);
       form = new Form(new String(body, UTF_8));
     }
     return form;
@@ -190,7 +190,7 @@ public final class ConsoleRequest {
   }
 
   public void page(int status, String template, Object view) {
-    if (navigates()) {
+    if (isHtmxNavigation()) {
       header("HX-Retarget", "#app");
       header("HX-Reselect", "#app > *");
       header("HX-Reswap", "innerHTML show:window:top");
@@ -274,7 +274,7 @@ public final class ConsoleRequest {
             Failures.USER_ERRORS,
             () ->
                 new KeyScope(
-                    new BucketName(path.getOrDefault("bucket", "")),
+                    new BucketName(pathVariables.getOrDefault("bucket", "")),
                     query()
                         .optional("folder")
                         .orElseGet(() -> KeyPaths.parent(query().text("file")))));
@@ -285,7 +285,7 @@ public final class ConsoleRequest {
     Problem problem = problem(failure);
     headers.clear();
     headers.putAll(PAGE_HEADERS);
-    if (!fromHtmx() || (navigates() && isGet() && signedIn())) {
+    if (!fromHtmx() || (isHtmxNavigation() && isGet() && signedIn())) {
       page(problem.status(), "frame/error", problem);
     } else {
       header("Millrace-Problem", "true");
@@ -306,7 +306,7 @@ public final class ConsoleRequest {
     return exchange.header("HX-Request").isPresent();
   }
 
-  private boolean navigates() {
+  private boolean isHtmxNavigation() {
     return exchange.header("HX-Boosted").isPresent();
   }
 }

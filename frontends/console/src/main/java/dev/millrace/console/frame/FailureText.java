@@ -38,16 +38,16 @@ public record FailureText(String title, String advice, String location, String t
 
   private static FailureText of(ErrorMessage error, boolean query) {
     String location = error.info().map(FailureText::location).orElse("");
-    Optional<Wording> own = error.info().flatMap(info -> wording(info, query));
-    if (own.isPresent()) {
+    Optional<Wording> consoleWording = error.info().flatMap(info -> wording(info, query));
+    if (consoleWording.isPresent()) {
       String advice =
           error
               .info()
               .flatMap(info -> info.detail(ErrorInfo.HINT))
               .map(FailureText::hint)
               .filter(hint -> !hint.isEmpty())
-              .orElse(own.get().advice());
-      return new FailureText(own.get().title(), advice, location, error.text());
+              .orElse(consoleWording.get().advice());
+      return new FailureText(consoleWording.get().title(), advice, location, error.text());
     }
     String plain =
         MessageSentences.withoutTerminal(
@@ -66,8 +66,8 @@ public record FailureText(String title, String advice, String location, String t
     if (info.is(ErrorCode.QUOTA_EXCEEDED)) {
       return quota(info);
     }
-    String said = info.detail("lastLine").map(line -> ": “" + line + "”").orElse("");
-    String check = "Check the command and its input.";
+    String lastLineSuffix = info.detail("lastLine").map(line -> ": “" + line + "”").orElse("");
+    String defaultAdvice = "Check the command and its input.";
     return switch (info.reason()) {
       case "command-not-found" ->
           info.detail("command")
@@ -79,12 +79,14 @@ public record FailureText(String title, String advice, String location, String t
           info.number("exitCode")
               .map(code ->
                   new Wording(
-                      "The command exited with code " + code + said,
-                      exitAdvice(code, info).orElse(check)));
+                      "The command exited with code " + code + lastLineSuffix,
+                      exitAdvice(code, info).orElse(defaultAdvice)));
       case "signal" ->
           info.number("signal")
               .map(signal ->
-                  new Wording("The command was stopped by signal " + signal + said, check));
+                  new Wording(
+                      "The command was stopped by signal " + signal + lastLineSuffix,
+                      defaultAdvice));
       case "memory-limit" -> limit("Out of memory", size(info), "Memory", query);
       case "scratch-limit" -> limit("Out of temporary space", size(info), "Temporary space", query);
       case "output-limit" -> limit("Too much output", size(info), "Output limit", query);

@@ -48,9 +48,9 @@ public final class Form {
   }
 
   /// Runs a step that parses a field, so that any user error is shown at that field.
-  public static <T> T at(String field, Supplier<T> step) {
+  public static <T> T at(String field, Supplier<T> parser) {
     try {
-      return step.get();
+      return parser.get();
     } catch (MillraceException e) {
       throw needsWording(e)
           ? invalid(field, MessageSentences.sentences(String.valueOf(e.getMessage()), true))

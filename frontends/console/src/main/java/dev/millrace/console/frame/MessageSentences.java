@@ -10,7 +10,8 @@ import java.util.stream.Collectors;
 /// uses it only for failures that it can't describe from their details.
 public final class MessageSentences {
   /// Matches a command-line option or a quoted command.
-  private static final Pattern SYNTAX = Pattern.compile("(?<![^ '(])--[a-z]|'millrace [a-z]");
+  private static final Pattern OPTION_OR_COMMAND =
+      Pattern.compile("(?<![^ '(])--[a-z]|'millrace [a-z]");
 
   /// Matches the start of a suggested `millrace` or `curl` command.
   private static final Pattern COMMAND =
@@ -28,14 +29,14 @@ public final class MessageSentences {
   /// Removes advice that needs a terminal from a failure message, and keeps any advice before it.
   /// An option is kept if it is the subject of the failure, part of a file name, or quoted.
   public static String withoutTerminal(String message) {
-    int remedy = message.lastIndexOf(": ");
+    int adviceStart = message.lastIndexOf(": ");
     Matcher command = COMMAND.matcher(message);
-    Matcher option = SYNTAX.matcher(message);
+    Matcher option = OPTION_OR_COMMAND.matcher(message);
     int end =
         command.find()
             ? command.start()
-            : remedy > message.indexOf(": ")
-                    && option.find(remedy)
+            : adviceStart > message.indexOf(": ")
+                    && option.find(adviceStart)
                     && !isQuoted(message, option.start())
                 ? option.start()
                 : 0;
@@ -52,8 +53,9 @@ public final class MessageSentences {
   static String sentences(String message, boolean atField) {
     String labelled = OptionLabels.ofJob(message);
     List<String> parts = new ArrayList<>(parts(withoutTerminal(labelled)));
-    int context = Math.clamp(parts(labelled).size() - 3L, 0, Math.max(0, parts.size() - 2));
-    parts.subList(0, context).clear();
+    int leadingPartsToDrop =
+        Math.clamp(parts(labelled).size() - 3L, 0, Math.max(0, parts.size() - 2));
+    parts.subList(0, leadingPartsToDrop).clear();
     if (parts.size() > 1) {
       String subject = parts.removeFirst();
       if (!atField || subject.contains("'")) {
@@ -90,7 +92,7 @@ public final class MessageSentences {
   /// Truncates a message of the form `what: why: what to do` before the first part that mentions an
   /// option or a command.
   public static String withoutCommands(String message) {
-    Matcher syntax = SYNTAX.matcher(message);
+    Matcher syntax = OPTION_OR_COMMAND.matcher(message);
     if (!syntax.find()) {
       return message;
     }

@@ -86,10 +86,10 @@ public final class OptionLabels {
 
   private static String label(MatchResult option) {
     String label = "“" + LABELS.get(option.group(2)) + "”";
-    boolean advised = option.group(1) != null;
+    boolean startsWithAdd = option.group(1) != null;
     return option.group(3) == null
-        ? (advised ? "choose " : "") + label
-        : (advised ? "enter " : "") + option.group(3) + " under " + label;
+        ? (startsWithAdd ? "choose " : "") + label
+        : (startsWithAdd ? "enter " : "") + option.group(3) + " under " + label;
   }
 
   private static String replace(String message, List<Phrase> phrases) {

@@ -59,12 +59,12 @@ public record Problem(
   static Problem of(MillraceException failure, Caller caller, Optional<KeyScope> folder) {
     Problem plain = of(failure);
     String message = String.valueOf(failure.getMessage());
-    boolean shortened = !MessageSentences.withoutTerminal(message).equals(message);
+    boolean hasTerminalAdvice = !MessageSentences.withoutTerminal(message).equals(message);
     return new Problem(
         plain.status,
         plain.heading,
         plain.text,
-        shortened && caller.administrator() ? message : plain.details,
+        hasTerminalAdvice && caller.administrator() ? message : plain.details,
         caller.signedIn() ? buttons(failure.code(), caller, folder) : List.of());
   }
 

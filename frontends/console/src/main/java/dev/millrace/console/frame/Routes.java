@@ -38,18 +38,18 @@ public final class Routes {
   }
 
   /// Adds a GET route that requires a session.
-  public void get(String template, Consumer<ConsoleRequest> action) {
-    add("GET", template, true, action);
+  public void get(String pathTemplate, Consumer<ConsoleRequest> action) {
+    add("GET", pathTemplate, true, action);
   }
 
   /// Adds a POST route that requires a session.
-  public void post(String template, Consumer<ConsoleRequest> action) {
-    add("POST", template, true, action);
+  public void post(String pathTemplate, Consumer<ConsoleRequest> action) {
+    add("POST", pathTemplate, true, action);
   }
 
   /// Adds a route that needs no session. Its caller is anonymous even if the browser has a session.
-  public void open(String method, String template, Consumer<ConsoleRequest> action) {
-    add(method, template, false, action);
+  public void open(String method, String pathTemplate, Consumer<ConsoleRequest> action) {
+    add(method, pathTemplate, false, action);
   }
 
   public List<Route> all() {
@@ -57,11 +57,11 @@ public final class Routes {
   }
 
   private void add(
-      String method, String template, boolean needsSession, Consumer<ConsoleRequest> action) {
+      String method, String pathTemplate, boolean needsSession, Consumer<ConsoleRequest> action) {
     routes.add(
         Route.page(
             method,
-            template,
+            pathTemplate,
             (exchange, path) -> {
               ConsoleRequest request = new ConsoleRequest(exchange, path, access, clock);
               try {

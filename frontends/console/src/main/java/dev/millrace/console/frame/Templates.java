@@ -28,7 +28,7 @@ final class Templates {
   /// inside an error message or a table. Text that is submitted or copied stays unchanged.
   private static final class PageOutput extends OwaspHtmlTemplateOutput {
     private static final Set<String> VERBATIM_TAGS = Set.of("textarea", "option", "pre", "code");
-    private static final Set<String> LABELS = Set.of("title", "aria-label", "alt");
+    private static final Set<String> DISPLAYED_ATTRIBUTES = Set.of("title", "aria-label", "alt");
 
     private boolean displayed;
 
@@ -42,7 +42,7 @@ final class Templates {
       displayed =
           attribute == null
               ? tag == null || !VERBATIM_TAGS.contains(tag)
-              : LABELS.contains(attribute);
+              : DISPLAYED_ATTRIBUTES.contains(attribute);
     }
 
     @Override

@@ -24,7 +24,7 @@ public final class VisibleText {
       "[\\u00A9\\u00AE\\u203C\\u2049\\u2122\\u2139\\u2190-\\u27FF\\u2900-\\u2BFF\\u3030\\u303D\\u3297\\u3299\\uD83C\\uDC00-\\uD83E\\uDEFF]";
 
   /// Sequences in which an invisible character or a special space is legitimate.
-  private static final String ORDINARY =
+  private static final String LEGITIMATE_SEQUENCE =
       String.join(
           "|",
           // Emoji that are joined or have a presentation selector, keycaps, and regional flags.
@@ -57,7 +57,8 @@ public final class VisibleText {
   /// Matches an ordinary sequence (group 1), a stray space (group 2) or an invisible character.
   /// Every page passes this pattern to `page.js` for the names of uploads, so its syntax must be
   /// valid in both Java and JavaScript.
-  public static final String PATTERN = "(" + ORDINARY + ")|(" + STRAY_SPACE + ")|" + INVISIBLE;
+  public static final String PATTERN =
+      "(" + LEGITIMATE_SEQUENCE + ")|(" + STRAY_SPACE + ")|" + INVISIBLE;
 
   private static final Pattern SUSPECT = Pattern.compile(PATTERN, Pattern.DOTALL);
   private static final Pattern OVERRIDE = Pattern.compile("[\\u202A-\\u202E\\u2066-\\u2069]");
@@ -79,11 +80,11 @@ public final class VisibleText {
     return OVERRIDE.matcher(text).replaceAll(VisibleText::codePoint);
   }
 
-  private static String mark(String text, boolean spaces) {
+  private static String mark(String text, boolean markStraySpaces) {
     return SUSPECT
         .matcher(text)
         .replaceAll(match -> {
-          if (match.group(1) != null || (match.group(2) != null && !spaces)) {
+          if (match.group(1) != null || (match.group(2) != null && !markStraySpaces)) {
             return Matcher.quoteReplacement(match.group());
           }
           return match.group().equals(" ") ? "␣" : codePoint(match);

@@ -112,34 +112,35 @@ final class DecoderMain {
       }
       int step =
           Math.max(1, Math.max(width, height) / Math.max(sidePixels, Pixels.MIN_DECODED_SIDE));
-      ImageReadParam part = reader.getDefaultReadParam();
+      ImageReadParam readParam = reader.getDefaultReadParam();
       if (canSkipPixels(reader.getImageTypes(0).next().getColorModel())) {
-        part.setSourceSubsampling(step, step, 0, 0);
+        readParam.setSourceSubsampling(step, step, 0, 0);
       }
-      BufferedImage image = reader.read(0, part);
+      BufferedImage image = reader.read(0, readParam);
       Optional<Picture.Contrast> contrast = Optional.empty();
       boolean stretch = Samples.needStretching(image, encoding);
       ColorModel model = image.getColorModel();
       int shownChannels = model.getNumColorComponents() + (model.hasAlpha() && !stretch ? 1 : 0);
       int hiddenChannels =
           tiff.isPresent()
-              ? Math.max(0, number(tags, TIFF.TAG_SAMPLES_PER_PIXEL) - shownChannels)
+              ? Math.max(0, tagValue(tags, TIFF.TAG_SAMPLES_PER_PIXEL) - shownChannels)
               : 0;
       if (stretch) {
         var samples = new Samples(image, encoding);
         contrast = Optional.of(samples.contrast());
         image = samples.stretched(contrast.get());
       }
-      image = Pixels.upright(Pixels.reduced(image, sidePixels), number(tags, TIFF.TAG_ORIENTATION));
+      image =
+          Pixels.upright(Pixels.reduced(image, sidePixels), tagValue(tags, TIFF.TAG_ORIENTATION));
       var jpeg = new ByteArrayOutputStream();
       ImageIO.write(image, "jpeg", jpeg);
       int pages = tiff.map(TiffPages::count).orElse(1);
-      boolean more =
+      boolean morePages =
           tiff.isPresent()
               ? !tiff.get().complete() || (pages == 1 && isImageJStack(tags))
               : hasSecondFrame(reader);
       out.writeByte(PICTURE);
-      new Picture(Bytes.copyOf(jpeg.toByteArray()), pages, more, hiddenChannels, contrast)
+      new Picture(Bytes.copyOf(jpeg.toByteArray()), pages, morePages, hiddenChannels, contrast)
           .writeTo(out);
     } finally {
       reader.dispose();
@@ -151,9 +152,9 @@ final class DecoderMain {
   /// an inverted (white-is-zero) image.
   private static Samples.Encoding exposeRawSamples(TiffPages tiff, Optional<Directory> tags)
       throws IOException {
-    int bits = number(tags, TIFF.TAG_BITS_PER_SAMPLE);
-    int format = number(tags, TIFF.TAG_SAMPLE_FORMAT);
-    boolean whiteIsZero = number(tags, TIFF.TAG_PHOTOMETRIC_INTERPRETATION) == 0;
+    int bits = tagValue(tags, TIFF.TAG_BITS_PER_SAMPLE);
+    int format = tagValue(tags, TIFF.TAG_SAMPLE_FORMAT);
+    boolean whiteIsZero = tagValue(tags, TIFF.TAG_PHOTOMETRIC_INTERPRETATION) == 0;
     if (format == Samples.FLOAT ? !List.of(16, 32, 64).contains(bits) : bits > Integer.SIZE) {
       throw new IOException("samples of " + bits + " bits");
     }
@@ -168,10 +169,10 @@ final class DecoderMain {
 
   /// Returns the reader for a file. The preferred TIFF reader clips 64-bit floating-point values at
   /// 1, so such files use the JDK's reader, which comes second.
-  private static ImageReader readerOf(PipedFile file, boolean doubles) {
+  private static ImageReader readerOf(PipedFile file, boolean hasDoubleSamples) {
     Iterator<ImageReader> readers = ImageIO.getImageReaders(file.open());
     ImageReader reader = readers.next();
-    if (doubles) {
+    if (hasDoubleSamples) {
       reader = readers.next();
     }
     reader.setInput(file.open(), false, true);
@@ -240,7 +241,7 @@ final class DecoderMain {
   }
 
   /// Returns a tag's first value, or 1, which is the default for every tag used here.
-  private static int number(Optional<Directory> tags, int tag) {
+  private static int tagValue(Optional<Directory> tags, int tag) {
     return switch (tags.map(it -> it.getEntryById(tag)).map(Entry::getValue).orElse(1)) {
       case Number one -> one.intValue();
       case int[] several when several.length > 0 -> several[0];

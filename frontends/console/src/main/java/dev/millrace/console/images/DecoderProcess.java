@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 /// limit them. The process parses untrusted uploads, so it runs in the sandbox. It is started on
 /// demand and stopped when idle. Thread-safe.
 final class DecoderProcess {
-  private static final Duration IDLE = Duration.ofSeconds(30);
+  private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(30);
 
   private final Sandbox sandbox;
   private final Supplier<Duration> timeLimit;
@@ -77,16 +77,16 @@ final class DecoderProcess {
 
   /// Converts one page of an image.
   ///
-  /// @param image writes exactly the given byte range of the image file to the given stream
+  /// @param rangeReader writes exactly the given byte range of the image file to the given stream
   /// @throws MillraceException BAD_INPUT, INVALID_ARGUMENT, TOO_LARGE, BUSY, SANDBOX_INCOMPLETE
   @SuppressWarnings("GuardedBy") // the checker does not follow tryLock
-  Picture convert(Request request, BiConsumer<ByteRange, OutputStream> image) {
+  Picture convert(Request request, BiConsumer<ByteRange, OutputStream> rangeReader) {
     acquire();
     try {
       RunningProgram process = idle != null && idle.claim() ? idle.process() : start();
       UnclaimedProcess busy = UnclaimedProcess.of(process, timeLimit.get());
-      Reply reply = exchange(busy, request, image);
-      idle = busy.claim() ? UnclaimedProcess.of(process, IDLE) : null;
+      Reply reply = exchange(busy, request, rangeReader);
+      idle = busy.claim() ? UnclaimedProcess.of(process, IDLE_TIMEOUT) : null;
       return reply.picture().orElseThrow(() -> refusal(reply.kind()));
     } finally {
       lock.unlock();
@@ -94,7 +94,7 @@ final class DecoderProcess {
   }
 
   private static Reply exchange(
-      UnclaimedProcess busy, Request request, BiConsumer<ByteRange, OutputStream> image) {
+      UnclaimedProcess busy, Request request, BiConsumer<ByteRange, OutputStream> rangeReader) {
     try {
       var out = new DataOutputStream(busy.process().stdin());
       out.writeInt(request.sidePixels());
@@ -110,14 +110,14 @@ final class DecoderProcess {
         if (offset < 0 || length < 1 || offset > request.fileBytes() - length) {
           throw new IOException("a read outside the file");
         }
-        image.accept(new ByteRange.Between(offset, offset + length - 1), out);
+        rangeReader.accept(new ByteRange.Between(offset, offset + length - 1), out);
         out.flush();
       }
       return new Reply(
           kind, kind == DecoderMain.PICTURE ? Optional.of(Picture.readFrom(in)) : Optional.empty());
     } catch (IOException | RuntimeException e) {
       boolean inTime = busy.claimed().complete(false);
-      throw inTime && e instanceof RuntimeException ofStore ? ofStore : tooLarge();
+      throw inTime && e instanceof RuntimeException storeFailure ? storeFailure : tooLarge();
     }
   }
 

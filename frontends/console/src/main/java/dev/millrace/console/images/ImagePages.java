@@ -80,7 +80,7 @@ public final class ImagePages {
     }
     return FileType.of(file.key())
         .mediaType()
-        .filter(type -> type.startsWith("image/") && sizeBytes <= Preview.IMAGE_BYTES)
+        .filter(type -> type.startsWith("image/") && sizeBytes <= Preview.MAX_IMAGE_BYTES)
         .map(_ -> Folder.urlOf(file, "/image"));
   }
 
@@ -97,7 +97,7 @@ public final class ImagePages {
       request.fragment("files/no-picture", Problem.of(e));
       return;
     }
-    previews.put(secret(file, page), picture.jpeg().toArray());
+    previews.put(cacheSecret(file, page), picture.jpeg().toArray());
     request.fragment("files/picture", new View(file.ref(), page, picture));
   }
 
@@ -105,7 +105,7 @@ public final class ImagePages {
     Files files = request.files();
     ObjectInfo file = files.stat(FilePages.ref(request));
     int page = page(request);
-    Optional<byte[]> cached = cache.get(secret(file, page));
+    Optional<byte[]> cached = cache.get(cacheSecret(file, page));
     byte[] jpeg =
         cached.orElseGet(() -> convert(files, file, sidePixels, page, 0).jpeg().toArray());
     if (cached.isPresent()) {
@@ -113,14 +113,14 @@ public final class ImagePages {
       // the image.
       files.get(file.ref(), new ByteRange.Between(0, 0), OutputStream.nullOutputStream());
     } else {
-      cache.put(secret(file, page), jpeg);
+      cache.put(cacheSecret(file, page), jpeg);
     }
     request.exchange().respond(new Response(200, HEADERS, jpeg));
   }
 
   /// Sends the thumbnail of a file in a share link.
   public void sendThumbnail(ConsoleRequest request, PublicLinks.PreviewSource source) {
-    String secret = secret(source.file(), 1);
+    String secret = cacheSecret(source.file(), 1);
     var conversion = new DecoderProcess.Request(THUMBNAIL_PIXELS, 0, 0, source.file().sizeBytes());
     byte[] jpeg =
         thumbnails
@@ -139,7 +139,7 @@ public final class ImagePages {
 
   /// Returns the secret from which [ThumbnailCache] derives the lookup key and the encryption key
   /// for one page of a file version.
-  private static String secret(ObjectInfo file, int page) {
+  private static String cacheSecret(ObjectInfo file, int page) {
     return file.id() + " " + file.etag() + " " + file.createdMillis() + " " + page;
   }
 

@@ -16,8 +16,8 @@ final class Pixels {
   /// Scales an image to fit a square, on a white background. Each pass at most halves the size, so
   /// that every pixel contributes to the result.
   static BufferedImage reduced(BufferedImage image, int sidePixels) {
-    double wanted = (double) sidePixels / Math.max(image.getWidth(), image.getHeight());
-    double scale = Math.clamp(wanted, 0.5, 1);
+    double targetScale = (double) sidePixels / Math.max(image.getWidth(), image.getHeight());
+    double scale = Math.clamp(targetScale, 0.5, 1);
     int width = (int) Math.round(image.getWidth() * scale);
     int height = (int) Math.round(image.getHeight() * scale);
     var result = new BufferedImage(width, height, BufferedImage.TYPE_INT_RGB);
@@ -26,7 +26,7 @@ final class Pixels {
         RenderingHints.KEY_INTERPOLATION, RenderingHints.VALUE_INTERPOLATION_BILINEAR);
     graphics.drawImage(image, 0, 0, width, height, Color.WHITE, null);
     graphics.dispose();
-    return wanted < scale ? reduced(result, sidePixels) : result;
+    return targetScale < scale ? reduced(result, sidePixels) : result;
   }
 
   /// Rotates and mirrors an image according to its Exif orientation, from 1 to 8.

@@ -22,7 +22,7 @@ final class Samples {
 
   /// The darkest and the brightest 1 in 2,000 values are clipped, so that a single overexposed
   /// (hot) pixel doesn't darken the rest of the image.
-  private static final int CLIPPED = 2000;
+  private static final int VALUES_PER_CLIPPED_VALUE = 2000;
 
   private static final int MEASURED_PIXELS = 100_000;
 
@@ -57,7 +57,7 @@ final class Samples {
   Contrast contrast() {
     int step = Math.ceilDiv(raster.getWidth() * raster.getHeight(), MEASURED_PIXELS) | 1;
     double[] values = values(step).sorted().toArray();
-    int clipped = values.length / CLIPPED;
+    int clipped = values.length / VALUES_PER_CLIPPED_VALUE;
     DoubleSummaryStatistics range =
         Arrays.stream(values, clipped, values.length - clipped).summaryStatistics();
     if (range.getMin() >= range.getMax()) {

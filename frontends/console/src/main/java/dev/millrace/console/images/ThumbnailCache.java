@@ -36,7 +36,7 @@ final class ThumbnailCache {
 
   Optional<byte[]> get(String secret) {
     return entries
-        .get(name(secret))
+        .get(lookupKey(secret))
         .map(it -> crypt(Cipher.DECRYPT_MODE, secret, it.nonce(), it.bytes().toArray()));
   }
 
@@ -44,12 +44,12 @@ final class ThumbnailCache {
     if (jpeg.length <= maxEntryBytes) {
       long nonce = nonces.incrementAndGet();
       entries.put(
-          name(secret),
+          lookupKey(secret),
           new EncryptedEntry(nonce, Bytes.copyOf(crypt(Cipher.ENCRYPT_MODE, secret, nonce, jpeg))));
     }
   }
 
-  private static Sha256 name(String secret) {
+  private static Sha256 lookupKey(String secret) {
     return Sha256.of(("name " + secret).getBytes(UTF_8));
   }
 

@@ -36,8 +36,8 @@ public final class ArgumentFields {
     this.original = original;
     var known = new KnownOptions(instruction);
     List<String> positional = new ArrayList<>();
-    Deque<Option> expected = new ArrayDeque<>(instruction.options());
-    expected.removeIf(it -> it.use() != Option.Use.WORD);
+    Deque<Option> expectedPositionals = new ArrayDeque<>(instruction.options());
+    expectedPositionals.removeIf(it -> it.use() != Option.Use.WORD);
     for (Deque<String> rest = new ArrayDeque<>(original); !rest.isEmpty(); ) {
       String word = rest.remove();
       if (word.equals("--")) {
@@ -52,14 +52,15 @@ public final class ArgumentFields {
         }
         given.forEach(it -> arguments.add(parsed(it)));
         if (given.stream().anyMatch(known::givesPattern)) {
-          expected.clear();
+          expectedPositionals.clear();
         }
       } else {
         arguments.add(new Argument(Optional.empty(), "", List.of(word), false));
       }
     }
     for (String word : positional) {
-      arguments.add(new Argument(Optional.ofNullable(expected.poll()), word, List.of(word), true));
+      arguments.add(
+          new Argument(Optional.ofNullable(expectedPositionals.poll()), word, List.of(word), true));
     }
   }
 
@@ -118,19 +119,19 @@ public final class ArgumentFields {
   /// Returns the arguments with the user's changes applied. If nothing was changed, the original
   /// arguments are returned exactly.
   List<String> read(Form form, FieldValues fields) {
-    List<Argument> next = new ArrayList<>(arguments);
+    List<Argument> updated = new ArrayList<>(arguments);
     for (Option option : instruction.options()) {
       List<String> values = read(form, fields, option);
       if (values.isEmpty() && isRequired(option)) {
         throw Form.invalid(name(option), "Enter a value");
       }
       if (!values.equals(values(option))) {
-        values.forEach(value -> check(option, value));
-        next.removeIf(it -> it.option().equals(Optional.of(option)));
-        values.forEach(value -> next.add(declared(option, value)));
+        values.forEach(value -> requireInRange(option, value));
+        updated.removeIf(it -> it.option().equals(Optional.of(option)));
+        values.forEach(value -> updated.add(declared(option, value)));
       }
     }
-    return next.equals(arguments) ? original : words(next);
+    return updated.equals(arguments) ? original : words(updated);
   }
 
   private List<String> read(Form form, FieldValues fields, Option option) {
@@ -144,7 +145,7 @@ public final class ArgumentFields {
         : fields.read(form, name, values, text -> text.isEmpty() ? List.of() : List.of(text));
   }
 
-  private static void check(Option option, String value) {
+  private static void requireInRange(Option option, String value) {
     if (option.value() instanceof Option.Value.Range(int least, int most)
         && !(value.matches("-?\\d{1,18}")
             && Long.parseLong(value) >= least

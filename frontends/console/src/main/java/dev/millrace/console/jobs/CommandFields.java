@@ -52,10 +52,11 @@ final class CommandFields {
 
   /// Returns `original` with the user's changes applied.
   ///
-  /// @param each whether each input file gets its own result. If so, the form hides the fields for
-  ///   splitting the input. Otherwise it hides the field for companion files (files that accompany
-  ///   an input, such as its index)
-  static Executable read(Form form, FieldValues fields, Executable original, boolean each) {
+  /// @param resultPerFile whether each input file gets its own result. If so, the form hides the
+  ///   fields for splitting the input. Otherwise it hides the field for companion files (files that
+  ///   accompany an input, such as its index)
+  static Executable read(
+      Form form, FieldValues fields, Executable original, boolean resultPerFile) {
     if (form.text("command").isBlank()) {
       throw Form.invalid("command", "Enter a command");
     }
@@ -67,9 +68,9 @@ final class CommandFields {
             original.reduce(),
             text -> Optional.of(text).filter(it -> !it.isBlank()));
     ProgramSettings common = settings(form, fields, original.settings());
-    Cut cut = each ? original.cut() : cut(form, fields, original.cut());
+    Cut cut = resultPerFile ? original.cut() : cut(form, fields, original.cut());
     ProgramSettings settings =
-        each
+        resultPerFile
             ? withCompanions(form, fields, common)
             : fields
                 .read(form, "header-prefix", common, common::withHeaderPrefix)
@@ -82,7 +83,7 @@ final class CommandFields {
                 new Executable(
                     command, cut, reduce, form.checked("files"), original.shipped(), settings));
     if (!result.equals(original)) {
-      check(result);
+      requireCompatibleOptions(result);
     }
     return result;
   }
@@ -121,7 +122,7 @@ final class CommandFields {
     return settings.withCompanions(Form.at("companions", () -> CompanionRule.parse(patterns)));
   }
 
-  private static void check(Executable command) {
+  private static void requireCompatibleOptions(Executable command) {
     ProgramSettings settings = command.settings();
     if (settings.byKey() && command.reduce().isEmpty()) {
       throw Form.invalid("reduce", "Enter a reduce command, or clear “Reduce by key”");

@@ -30,7 +30,7 @@ public final class FieldValues {
 
   /// Sets a text area.
   FieldValues putText(String name, String text) {
-    shown.put(name, asReturned(text));
+    shown.put(name, normalizeLikeBrowser(text));
     return this;
   }
 
@@ -52,13 +52,14 @@ public final class FieldValues {
   /// the page left out counts as unchanged.
   boolean changed(Form form, String... names) {
     return Stream.of(names)
-        .anyMatch(name -> form.checked(name) && !asReturned(form.text(name)).equals(value(name)));
+        .anyMatch(name ->
+            form.checked(name) && !normalizeLikeBrowser(form.text(name)).equals(value(name)));
   }
 
   /// Returns `original` unless the field was changed. A parse error is shown at the field.
   <T> T read(Form form, String name, T original, Function<String, T> parse) {
     return changed(form, name)
-        ? Form.at(name, () -> parse.apply(asReturned(form.text(name))))
+        ? Form.at(name, () -> parse.apply(normalizeLikeBrowser(form.text(name))))
         : original;
   }
 
@@ -88,7 +89,7 @@ public final class FieldValues {
   }
 
   private static String line(String entry) {
-    return asReturned(
+    return normalizeLikeBrowser(
         entry.contains("\n") || entry.contains("\r")
             ? Text.printable(entry, Integer.MAX_VALUE)
             : entry);
@@ -96,7 +97,7 @@ public final class FieldValues {
 
   /// Returns a text as it would come back from an HTML form, with line endings normalized to LF. A
   /// shell would treat a carriage return as part of a word.
-  private static String asReturned(String text) {
+  private static String normalizeLikeBrowser(String text) {
     return new String(text.getBytes(UTF_8), UTF_8)
         .replaceAll("\r\n?", "\n")
         .replace('\0', '\uFFFD');

@@ -35,15 +35,15 @@ public final class JobActions {
   /// Asks for confirmation if necessary, because the result's folder may have been shared or locked
   /// since the job first ran. Returns true if it has responded with a dialog.
   private static boolean respondIfUnconfirmed(
-      ConsoleRequest request, Explanation from, String button) {
-    JobSpec spec = from.job().spec();
+      ConsoleRequest request, Explanation earlierJob, String button) {
+    JobSpec spec = earlierJob.job().spec();
     if (spec.outputBucket().system()) {
       return false;
     }
     var output = new Location(spec.outputBucket(), spec.outputKey().value());
     boolean folder = JobOutput.makesFiles(request, spec.program());
     List<Location> inputs =
-        from.inputs().stream().map(Explanation.Input::ref).map(Location::of).toList();
+        earlierJob.inputs().stream().map(Explanation.Input::ref).map(Location::of).toList();
     return new ResultPreview(request)
         .add(
             ResultPreview.Destination.of(
@@ -73,24 +73,24 @@ public final class JobActions {
   /// under that name since.
   private static void again(ConsoleRequest request) {
     Jobs jobs = request.jobs();
-    Explanation from = jobs.explain(JobPages.id(request), Integer.MAX_VALUE);
-    if (respondIfUnconfirmed(request, from, "Run again")) {
+    Explanation earlierJob = jobs.explain(JobPages.id(request), Integer.MAX_VALUE);
+    if (respondIfUnconfirmed(request, earlierJob, "Run again")) {
       return;
     }
-    JobSpec spec = from.job().spec();
-    Optional<JobSpec> named =
+    JobSpec spec = earlierJob.job().spec();
+    Optional<JobSpec> specIfOutputNamed =
         Optional.of(spec).filter(it -> !it.outputBucket().equals(BucketName.RESULTS));
     String page =
         JobOutput.submit(
             request,
-            Overwrite.forRerun(from.job()),
+            Overwrite.forRerun(earlierJob.job()),
             policy ->
                 new JobRequest(
                     spec.program(),
-                    from.inputs().stream().map(Explanation.Input::ref).toList(),
-                    from.inputs().stream().map(Explanation.Input::label).toList(),
-                    named.map(JobSpec::outputBucket),
-                    named.map(JobSpec::outputKey),
+                    earlierJob.inputs().stream().map(Explanation.Input::ref).toList(),
+                    earlierJob.inputs().stream().map(Explanation.Input::label).toList(),
+                    specIfOutputNamed.map(JobSpec::outputBucket),
+                    specIfOutputNamed.map(JobSpec::outputKey),
                     spec.options().with(policy),
                     JobRequest.Reuse.FRESH,
                     List.of()));

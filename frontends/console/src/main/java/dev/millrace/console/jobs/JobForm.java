@@ -25,7 +25,7 @@ import java.util.Optional;
 public final class JobForm {
   /// If an earlier job had at most this many input files, the file picker opens with them already
   /// selected.
-  private static final int PICKED_INPUTS = 100;
+  private static final int MAX_PRESELECTED_INPUTS = 100;
 
   /// The contents of the page.
   ///
@@ -70,17 +70,19 @@ public final class JobForm {
   private static View empty(ConsoleRequest request) {
     List<Location> inputs = request.query().all("input").stream().map(Location::parse).toList();
     List<String> paths = inputs.stream().map(Location::toString).toList();
-    String usual = inputs.size() == 1 && !inputs.getFirst().isFolder() ? "compress" : "archive";
-    Optional<Folder> near =
+    String defaultProgram =
+        inputs.size() == 1 && !inputs.getFirst().isFolder() ? "compress" : "archive";
+    Optional<Folder> commonFolder =
         Optional.of(KeyPaths.commonParent(paths.stream()))
             .filter(it -> !it.isEmpty())
             .map(Folder::parse);
     return new View(
-        program(request, request.query().optional("program").orElse(usual), Optional.empty()),
+        program(
+            request, request.query().optional("program").orElse(defaultProgram), Optional.empty()),
         Optional.empty(),
         Optional.empty(),
         Picker.ofInputs(request, paths),
-        Picker.ofFolder(request, near),
+        Picker.ofFolder(request, commonFolder),
         "",
         "/jobs",
         "/jobs/new/options");
@@ -88,13 +90,13 @@ public final class JobForm {
 
   /// Returns the form filled in from an earlier job.
   ///
-  /// @param same true for “Edit and run again”, and false for “Run on other files”
-  private static View filledIn(ConsoleRequest request, boolean same) {
-    Explanation earlier = request.jobs().explain(JobPages.id(request), PICKED_INPUTS);
+  /// @param keepInputs true for “Edit and run again”, and false for “Run on other files”
+  private static View filledIn(ConsoleRequest request, boolean keepInputs) {
+    Explanation earlier = request.jobs().explain(JobPages.id(request), MAX_PRESELECTED_INPUTS);
     JobSpec spec = earlier.job().spec();
     Optional<Folder> inputFolder = JobInputs.folderOf(earlier).map(Folder::parse);
     List<String> picked =
-        same && earlier.inputCount() <= PICKED_INPUTS
+        keepInputs && earlier.inputCount() <= MAX_PRESELECTED_INPUTS
             ? earlier.inputs().stream()
                 .filter(it -> !it.ref().bucket().system())
                 .map(it -> Location.of(it.ref()).toString())
@@ -105,12 +107,12 @@ public final class JobForm {
     return new View(
         program(request, JobSettings.of(spec).choice(), Optional.of(earlier)),
         Optional.of(spec),
-        same && earlier.inputCount() > 0
+        keepInputs && earlier.inputCount() > 0
             ? Optional.of(InputNames.describe(earlier))
             : Optional.empty(),
         Picker.ofInputs(request, picked, inputFolder),
         Picker.ofFolder(request, outputFolder.or(() -> inputFolder)),
-        same && outputFolder.isPresent() ? JobOutput.nameOf(spec) : "",
+        keepInputs && outputFolder.isPresent() ? JobOutput.nameOf(spec) : "",
         Url.of("/jobs", "job", earlier.job().id()),
         Url.of("/jobs/new/options", "job", earlier.job().id()));
   }
@@ -130,13 +132,13 @@ public final class JobForm {
 
   private static void submit(ConsoleRequest request) {
     Form form = request.form();
-    boolean same = form.checked("same-inputs");
-    Optional<Explanation> earlier = earlier(request, same ? Integer.MAX_VALUE : 0);
+    boolean keepInputs = form.checked("same-inputs");
+    Optional<Explanation> earlier = earlier(request, keepInputs ? Integer.MAX_VALUE : 0);
     ProgramForm fields = program(request, form.required("program"), earlier);
-    JobSettings settings = same ? fields.read() : fields.read().withoutRows();
+    JobSettings settings = keepInputs ? fields.read() : fields.read().withoutRows();
     Program program = settings.program();
     JobInputs inputs =
-        same && earlier.isPresent()
+        keepInputs && earlier.isPresent()
             ? JobInputs.sameAs(request, earlier.get(), program)
             : JobInputs.picked(request, program);
     boolean makesFiles = JobOutput.makesFiles(request, program);
@@ -169,7 +171,7 @@ public final class JobForm {
                       inputs.folders()));
     } catch (MillraceException e) {
       if (e.code() == ErrorCode.NO_SUCH_KEY || e.code() == ErrorCode.NO_SUCH_VERSION) {
-        inputs.requireFiles(request, same ? "same-inputs" : "input-picker");
+        inputs.requireFiles(request, keepInputs ? "same-inputs" : "input-picker");
       }
       throw e;
     }

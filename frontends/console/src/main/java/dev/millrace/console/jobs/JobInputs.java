@@ -40,7 +40,7 @@ record JobInputs(
       throw Form.invalid("input-picker", "Select at least one input file or folder");
     }
     if (program.settings().each()) {
-      return forEach(request, selection);
+      return forResultPerFile(request, selection);
     }
     List<ObjectRef> files = new ArrayList<>();
     List<String> labels = new ArrayList<>();
@@ -61,7 +61,7 @@ record JobInputs(
   /// selected, they keep their names, as they would in a copy. For example, the folders `mouse-1`
   /// and `mouse-2` give `mouse-1/weights.csv` and `mouse-2/weights.csv`. Selecting those two files
   /// directly gives the same names.
-  private static JobInputs forEach(ConsoleRequest request, List<Location> selection) {
+  private static JobInputs forResultPerFile(ConsoleRequest request, List<Location> selection) {
     if (selection.size() == 1 && selection.getFirst().isFolder()) {
       return new JobInputs(
           selection, List.of(), List.of(), List.of(folder(0, selection.getFirst())));

@@ -124,10 +124,10 @@ public final class JobLogs {
             .skip(from)
             .limit(PAGE_LOGS)
             .toList();
-    boolean first = after.isEmpty() && from == 0;
+    boolean isFirstPage = after.isEmpty() && from == 0;
     List<Log> live =
         running.stream()
-            .filter(it -> first && it.log().end() > 0)
+            .filter(it -> isFirstPage && it.log().end() > 0)
             .filter(it -> task.isEmpty() || it.task().toString().equals(task))
             .map(it ->
                 new Log(
@@ -143,10 +143,10 @@ public final class JobLogs {
     return new Logs(
         Stream.concat(
                 live.stream().limit(PAGE_LOGS),
-                stored.stream().flatMap(it -> stored(request.files(), it, shown).stream()))
+                stored.stream().flatMap(it -> readStoredLog(request.files(), it, shown).stream()))
             .toList(),
         Math.max(0, live.size() - PAGE_LOGS),
-        !first || !task.isEmpty(),
+        !isFirstPage || !task.isEmpty(),
         digests,
         Url.of("/live" + page, "after", after, "from", from, "shown", digests),
         from + PAGE_LOGS < listing.entries().size()
@@ -155,7 +155,7 @@ public final class JobLogs {
   }
 
   /// Reads a stored log. Returns empty if it has expired or was erased since it was listed.
-  private static Optional<Log> stored(Files files, Listed entry, List<String> shown) {
+  private static Optional<Log> readStoredLog(Files files, Listed entry, List<String> shown) {
     LogName name = LogName.parse(entry.key());
     ObjectRef file = entry.in(BucketName.LOGS);
     if (shown.contains(digest(entry))) {

@@ -127,7 +127,8 @@ public final class JobOutput {
           ? Form.invalid("folder-picker", "Choose a folder for the results")
           : Form.invalid("save", "The result consists of files, so it must be saved to Files");
     }
-    return output.map(it -> checked(request, makesFiles ? it.asFolder() : it, inputs, makesFiles));
+    return output.map(
+        it -> requireValidOutput(request, makesFiles ? it.asFolder() : it, inputs, makesFiles));
   }
 
   private static Location picked(
@@ -151,7 +152,7 @@ public final class JobOutput {
     return new Location(folder.bucket(), Form.at("name", () -> folder.child(name)));
   }
 
-  private static Location checked(
+  private static Location requireValidOutput(
       ConsoleRequest request, Location output, List<Location> inputs, boolean makesFiles) {
     String name = "“" + request.formats().name(output.toString()) + "”";
     if (!makesFiles && output.isFolder()) {

@@ -98,9 +98,11 @@ public final class JobPages {
                 .map(AttentionOperations.Finding::state));
     JobHistory history = summary.ended() ? jobs.pieces(id, 0) : live.history(request, id);
     // The tasks of a cancelled job store their logs only once they have stopped.
-    boolean writing = !summary.ended() || progress.job().state() == JobState.CANCELLED;
+    boolean logsStillOnWorkers = !summary.ended() || progress.job().state() == JobState.CANCELLED;
     List<RunningTask> running =
-        writing ? jobs.running(id, new LogRequest(TaskLog.MAX_BYTES, Map.of())) : List.of();
+        logsStillOnWorkers
+            ? jobs.running(id, new LogRequest(TaskLog.MAX_BYTES, Map.of()))
+            : List.of();
     return new State(
         summary,
         new PieceChart(summary, history, request.clock().currentMillis()),

@@ -68,7 +68,7 @@ public record JobSearch(
     Page<JobProgress> page = request.jobs().list(filter, before, SEARCHED_JOBS);
     List<JobProgress> found =
         page.entries().stream()
-            .filter(it -> hasState(request, it, state) && contains(request, it, text))
+            .filter(it -> hasState(request, it, state) && matchesText(request, it, text))
             .limit(JobList.MAX_JOBS)
             .toList();
     Optional<JobProgress> last =
@@ -101,7 +101,7 @@ public record JobSearch(
 
   /// Whether every word of the search text occurs in the job's description or its input names. The
   /// inputs need another request, so they are read only if some words are still missing.
-  private static boolean contains(ConsoleRequest request, JobProgress job, String text) {
+  private static boolean matchesText(ConsoleRequest request, JobProgress job, String text) {
     var summary = new JobSummary(job, Optional.empty());
     List<String> missing = new ArrayList<>(List.of(lower(text).split("\\s+", -1)));
     missing.removeIf(

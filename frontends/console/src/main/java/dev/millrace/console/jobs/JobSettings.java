@@ -59,7 +59,7 @@ public record JobSettings(Program program, JobOptions options) {
   }
 
   static TaskLimits defaultLimits(Program program) {
-    return program.isQuery() ? Query.USUAL_LIMITS : TaskLimits.USUAL;
+    return program.isQuery() ? Query.DEFAULT_LIMITS : TaskLimits.USUAL;
   }
 
   /// The entry in the form's list of programs.

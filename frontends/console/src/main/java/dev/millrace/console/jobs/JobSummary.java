@@ -48,7 +48,7 @@ public record JobSummary(JobProgress progress, Optional<AnalysisOperations.State
   }
 
   /// Returns whether this is an analysis job whose analysis state is unknown.
-  private boolean unknown() {
+  private boolean analysisStateUnknown() {
     return analysis.isEmpty() && job().spec().program().isAnalysis();
   }
 
@@ -168,7 +168,7 @@ public record JobSummary(JobProgress progress, Optional<AnalysisOperations.State
     return switch (job().state()) {
       case ACCEPTED -> "Starting";
       case RUNNING -> waiting().isPresent() ? "Waiting" : "Running";
-      case SUCCEEDED -> failed() ? "Failed" : unknown() ? "Ended" : "Done";
+      case SUCCEEDED -> failed() ? "Failed" : analysisStateUnknown() ? "Ended" : "Done";
       case FAILED -> "Failed";
       case CANCELLED -> "Cancelled";
     };
@@ -178,7 +178,7 @@ public record JobSummary(JobProgress progress, Optional<AnalysisOperations.State
   public String tone() {
     return switch (job().state()) {
       case ACCEPTED, RUNNING -> waiting().isPresent() ? "warn" : "live";
-      case SUCCEEDED -> failed() ? "bad" : unknown() ? "plain" : "ok";
+      case SUCCEEDED -> failed() ? "bad" : analysisStateUnknown() ? "plain" : "ok";
       case FAILED -> "bad";
       case CANCELLED -> "plain";
     };
@@ -187,7 +187,7 @@ public record JobSummary(JobProgress progress, Optional<AnalysisOperations.State
   public String icon() {
     return switch (job().state()) {
       case ACCEPTED, RUNNING -> waiting().isPresent() ? "clock" : "jobs";
-      case SUCCEEDED -> failed() ? "error" : unknown() ? "info" : "check";
+      case SUCCEEDED -> failed() ? "error" : analysisStateUnknown() ? "info" : "check";
       case FAILED -> "error";
       case CANCELLED -> "close";
     };

@@ -20,7 +20,7 @@ public final class PieceChart {
 
   /// The minimum fraction of the width given to elapsed time, however long the job still has to
   /// run.
-  private static final double MIN_PAST = 0.2;
+  private static final double MIN_ELAPSED_FRACTION = 0.2;
 
   /// One attempt. `x` and `width` are percentages.
   public record Bar(TaskAttempt attempt, String x, String width, int y, int height) {
@@ -52,7 +52,7 @@ public final class PieceChart {
             .reduce(summary.ended() ? summary.job().endedMillis() : nowMillis, Math::max);
     long pastMillis = Math.max(1, presentMillis - beginMillis);
     long leftMillis = summary.remaining().map(Remaining::mostMillis).orElse(0L);
-    this.spanMillis = Math.min(pastMillis + leftMillis, (long) (pastMillis / MIN_PAST));
+    this.spanMillis = Math.min(pastMillis + leftMillis, (long) (pastMillis / MIN_ELAPSED_FRACTION));
   }
 
   /// Whether individual attempts are drawn, rather than only totals.
@@ -94,7 +94,7 @@ public final class PieceChart {
 
   /// Returns whether a label fits to the right of the current time.
   public boolean roomAhead() {
-    return presentMillis - beginMillis < spanMillis * (1 - MIN_PAST);
+    return presentMillis - beginMillis < spanMillis * (1 - MIN_ELAPSED_FRACTION);
   }
 
   private Row row(NodeWork work) {

@@ -38,19 +38,20 @@ public final class ProgramForm {
     this.request = request;
     this.rule = rule;
     this.originalChoice = base.map(JobSettings::choice);
-    boolean same = originalChoice.equals(Optional.of(choice));
+    boolean sameProgram = originalChoice.equals(Optional.of(choice));
     JobSettings other =
         base.map(it -> it.switchedTo(choice)).orElseGet(() -> JobSettings.defaults(choice));
-    this.original = same ? base.orElseThrow() : rule ? other.forRule() : other;
+    this.original = sameProgram ? base.orElseThrow() : rule ? other.forRule() : other;
     Program program = original.program();
     this.arguments =
         program instanceof Program.Instruction named
-            ? Optional.of(new ArgumentFields(instruction(request, choice, same), named.arguments()))
+            ? Optional.of(
+                new ArgumentFields(instruction(request, choice, sameProgram), named.arguments()))
             : Optional.empty();
     arguments.ifPresent(it -> it.show(fields));
     if (program instanceof Program.Executable command) {
       CommandFields.show(command, fields);
-      fields.putText("command", same ? command.command() : "");
+      fields.putText("command", sameProgram ? command.command() : "");
     }
     JobOptions options = original.options();
     fields
@@ -133,18 +134,19 @@ public final class ProgramForm {
   /// Applies the submitted changes. Invalid input is reported at its field.
   JobSettings read() {
     Form form = request.form();
-    boolean each = rule || form.optional("each").isPresent();
-    Program before = (each && !rule ? original.forEachFile() : original).program();
+    boolean oneResultPerFile = rule || form.optional("each").isPresent();
+    Program before = (oneResultPerFile && !rule ? original.forEachFile() : original).program();
     Program program =
         switch (before) {
-          case Program.Executable command -> CommandFields.read(form, fields, command, each);
+          case Program.Executable command ->
+              CommandFields.read(form, fields, command, oneResultPerFile);
           case Program.Instruction named ->
               new Program.Instruction(
                   named.name(), arguments.orElseThrow().read(form, fields), named.settings());
         };
     ProgramSettings common = program.settings().withUnpack(form.checked("unpack"));
     ProgramSettings settings =
-        each
+        oneResultPerFile
             ? fields.read(
                 form, "output-extension", common, it -> common.withOutputExtension(it.strip()))
             : common.withEach(false).withOutputExtension("");

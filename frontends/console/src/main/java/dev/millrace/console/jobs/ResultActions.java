@@ -33,7 +33,7 @@ public final class ResultActions {
 
   public static void addTo(Routes routes) {
     routes.get("/jobs/{id}/result", ResultActions::download);
-    routes.get("/jobs/{id}/save", ResultActions::askWhere);
+    routes.get("/jobs/{id}/save", ResultActions::showSaveDialog);
     routes.post("/jobs/{id}/save", ResultActions::save);
     routes.get("/jobs/{id}/delete", ResultActions::askToDelete);
     routes.post("/jobs/{id}/delete", ResultActions::delete);
@@ -42,17 +42,17 @@ public final class ResultActions {
   /// Downloads the result through the file API, because only such a read counts as a download and
   /// extends the result's retention.
   private static void download(ConsoleRequest request) {
-    Explanation from = explain(request);
+    Explanation explanation = explain(request);
     new VersionResponse(request.exchange())
-        .named(ResultName.of(from))
-        .send(request.files(), JobResult.ref(from.job()));
+        .named(ResultName.of(explanation))
+        .send(request.files(), JobResult.ref(explanation.job()));
   }
 
-  private static void askWhere(ConsoleRequest request) {
-    Explanation from = explain(request);
-    Picker picker = Picker.ofFolder(request, from.inputFolder().map(Folder::parse));
+  private static void showSaveDialog(ConsoleRequest request) {
+    Explanation explanation = explain(request);
+    Picker picker = Picker.ofFolder(request, explanation.inputFolder().map(Folder::parse));
     request.dialog(
-        "jobs/save", new SaveDialog(request.exchange().path(), ResultName.of(from), picker));
+        "jobs/save", new SaveDialog(request.exchange().path(), ResultName.of(explanation), picker));
   }
 
   private static void save(ConsoleRequest request) {

@@ -48,7 +48,7 @@ public final class ResultPreview {
   private final ConsoleRequest request;
   private final ChangePreview preview;
   private final ChangePlan.Builder plan = new ChangePlan.Builder();
-  private final List<ChangePreview.Section> lists = new ArrayList<>();
+  private final List<ChangePreview.Section> affectedFileLists = new ArrayList<>();
   private String note = "";
 
   /// Call this before listing the affected files, because it records the cutoff: the catalog
@@ -68,7 +68,7 @@ public final class ResultPreview {
       request
           .call(
               PreviewOperations.RESULTS,
-              new PreviewOperations.Results(target, fewer(destination.sources())))
+              new PreviewOperations.Results(target, coarsenToFit(destination.sources())))
           .entries()
           .forEach(it -> plan.add(it.consequence(), it.name()));
     }
@@ -78,7 +78,7 @@ public final class ResultPreview {
   /// Adds a list of files that the action affects, and a note that explains how.
   ResultPreview add(ChangePreview.Section files, String explanation) {
     if (files.count() > 0) {
-      lists.add(files);
+      affectedFileLists.add(files);
       note = explanation;
     }
     return this;
@@ -91,7 +91,8 @@ public final class ResultPreview {
   public boolean respondIfUnconfirmed(String button) {
     List<ChangePreview.Section> sections =
         Stream.concat(
-                plan.build().warnings().stream().map(ChangePreview.Section::of), lists.stream())
+                plan.build().warnings().stream().map(ChangePreview.Section::of),
+                affectedFileLists.stream())
             .toList();
     if (sections.isEmpty() || preview.covers(sections)) {
       return false;
@@ -113,13 +114,13 @@ public final class ResultPreview {
 
   /// Replaces sources with their parent folders until they fit into one request. This can add
   /// warnings, but never hides one.
-  private static List<KeyScope> fewer(List<KeyScope> sources) {
+  private static List<KeyScope> coarsenToFit(List<KeyScope> sources) {
     List<KeyScope> distinct = sources.stream().distinct().toList();
     if (distinct.size() <= PreviewOperations.MAX_FILES) {
       return distinct;
     }
     List<KeyScope> parents =
         distinct.stream().map(it -> new KeyScope(it.bucket(), KeyPaths.parent(it.path()))).toList();
-    return parents.equals(distinct) ? List.of() : fewer(parents);
+    return parents.equals(distinct) ? List.of() : coarsenToFit(parents);
   }
 }

@@ -49,6 +49,7 @@ public final class RuleForm {
 
   /// The rule being edited, or empty when a new rule is being created.
   private final Optional<RuleDefinition> present;
+
   private final Optional<Explanation> job;
   private final Optional<Location> input;
   private final Optional<JobSettings> base;
@@ -82,11 +83,13 @@ public final class RuleForm {
     this.templates = new Templates(request.millrace()).list();
     String path = folder.map(Folder::path).orElse("");
     // A bucket's root has no sibling folder to suggest for the results.
-    String beside = folder.filter(it -> !it.prefix().isEmpty()).isPresent() ? path : "";
+    String outputNameBase = folder.filter(it -> !it.prefix().isEmpty()).isPresent() ? path : "";
     fields
         .put("name", path.replaceAll("[^A-Za-z0-9]+", "-").replaceFirst("(?<=^.{64}).*|-$", ""))
         .put("input", input.map(Location::toString).orElse(""))
-        .put("output", output().map(Folder::path).orElse(beside.replaceFirst("/$", "-results/")))
+        .put(
+            "output",
+            output().map(Folder::path).orElse(outputNameBase.replaceFirst("/$", "-results/")))
         .putLines("include", present.stream().flatMap(it -> it.include().stream()))
         .putLines("exclude", present.stream().flatMap(it -> it.exclude().stream()))
         .put("quiet", options.quietSeconds() == 0 ? "" : Long.toString(options.quietSeconds()))

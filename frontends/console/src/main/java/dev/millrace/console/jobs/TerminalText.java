@@ -114,7 +114,7 @@ public final class TerminalText {
       case 'F' -> moveTo(row - count, 0);
       case 'G' -> moveTo(row, count - 1);
       case 'K' -> erase(numbers.getFirst());
-      case 'm' -> select(numbers);
+      case 'm' -> applyStyleCodes(numbers);
       default -> {} // clearing the screen, for example, must not hide the log
     }
   }
@@ -136,7 +136,7 @@ public final class TerminalText {
   }
 
   /// Applies a “select graphic rendition” sequence. Backgrounds are ignored, to keep the contrast.
-  private void select(List<Integer> codes) {
+  private void applyStyleCodes(List<Integer> codes) {
     for (int i = 0; i < codes.size(); i++) {
       int code = codes.get(i);
       if (code == 0) {

@@ -82,10 +82,10 @@ public final class WorkflowPages {
     var run = new WorkflowRun(name, steps, steps.size() <= MAX_STEPS);
     long from = Math.min(request.query().number("first").orElse(0L), steps.size() - 1);
     List<JobSummary> page = run.steps().stream().skip(from).limit(PAGE_STEPS).toList();
-    Optional<JobId> asked = request.query().optional("step").map(JobId::parse);
+    Optional<JobId> requestedStepId = request.query().optional("step").map(JobId::parse);
     JobSummary selected =
         steps.stream()
-            .filter(it -> asked.equals(Optional.of(it.job().id())))
+            .filter(it -> requestedStepId.equals(Optional.of(it.job().id())))
             .findFirst()
             .orElse(page.getFirst());
     JobId id = selected.job().id();

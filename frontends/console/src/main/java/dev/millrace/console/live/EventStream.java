@@ -27,9 +27,9 @@ import java.util.concurrent.TimeUnit;
 public final class EventStream {
   /// How often the session and the digests are checked. Authentication results are cached for a
   /// second, so a stream outlives its session by at most 1.4 s.
-  private static final Duration CHECK = Duration.ofMillis(400);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(400);
 
-  private static final Duration PING = Duration.ofSeconds(10);
+  private static final Duration PING_INTERVAL = Duration.ofSeconds(10);
 
   private static final Map<String, String> HEADERS =
       Map.of(
@@ -59,23 +59,23 @@ public final class EventStream {
 
   private static void run(ConsoleRequest request, LiveData data, Permit permit, OutputStream out)
       throws IOException {
-    String sent = "";
+    String sentDigests = "";
     send(out, "ping", "{}");
     long sentNanos = request.clock().nanoTime();
     try {
       do {
         request.authenticate();
-        String digests = data.digests(request).orElse(sent);
+        String digests = data.digests(request).orElse(sentDigests);
         long nowNanos = request.clock().nanoTime();
-        if (!digests.equals(sent)) {
+        if (!digests.equals(sentDigests)) {
           send(out, "digests", digests);
-          sent = digests;
+          sentDigests = digests;
           sentNanos = nowNanos;
-        } else if (nowNanos - sentNanos >= PING.toNanos()) {
+        } else if (nowNanos - sentNanos >= PING_INTERVAL.toNanos()) {
           send(out, "ping", "{}");
           sentNanos = nowNanos;
         }
-      } while (!permit.replaced().await(CHECK.toMillis(), TimeUnit.MILLISECONDS)
+      } while (!permit.replaced().await(POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS)
           && !request.exchange().stopping());
     } catch (MillraceException e) {
       // Report `ended` only if the session is no longer valid. After any other failure the stream

@@ -40,14 +40,14 @@ public final class InputNames {
 
   /// Names the inputs of a job, such as `bed1.csv, bed2.csv and 7 more in Recordings`. Files with
   /// the same name keep the folders that tell them apart.
-  public static String describe(Explanation from) {
-    int more = from.inputCount() - Math.min(NAMED_INPUTS, from.inputs().size());
+  public static String describe(Explanation explanation) {
+    int more = explanation.inputCount() - Math.min(NAMED_INPUTS, explanation.inputs().size());
     List<String> labels =
-        from.inputs().stream().limit(NAMED_INPUTS).map(Explanation.Input::label).toList();
+        explanation.inputs().stream().limit(NAMED_INPUTS).map(Explanation.Input::label).toList();
     List<String> names = labels.stream().map(KeyPaths::name).toList();
     boolean ambiguous = Set.copyOf(names).size() < Set.copyOf(labels).size();
     return String.join(", ", ambiguous ? KeyPaths.distinctNames(labels) : names)
         + (more > 0 ? " and " + more + " more" : "")
-        + from.inputFolder().map(folder -> " in " + KeyPaths.name(folder)).orElse("");
+        + explanation.inputFolder().map(folder -> " in " + KeyPaths.name(folder)).orElse("");
   }
 }

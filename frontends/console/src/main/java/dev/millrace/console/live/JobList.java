@@ -39,7 +39,7 @@ public record JobList(
   /// The maximum time between full listings. While the counts stay the same, only unfinished jobs
   /// are refreshed. However, changes can cancel out in the counts, so a full listing is still
   /// needed periodically.
-  private static final Duration LONGEST_PAUSE = Duration.ofSeconds(20);
+  private static final Duration MAX_LISTING_AGE = Duration.ofSeconds(20);
 
   static JobList read(Millrace millrace, Clock clock, Optional<JobList> previous) {
     Jobs source = millrace.jobs();
@@ -47,12 +47,12 @@ public record JobList(
     JobCounts counts = source.count(Optional.empty());
     if (previous.isPresent()
         && previous.get().counts.equals(counts)
-        && begunNanos - previous.get().listedNanos < LONGEST_PAUSE.toNanos()) {
+        && begunNanos - previous.get().listedNanos < MAX_LISTING_AGE.toNanos()) {
       JobList old = previous.get();
       List<JobProgress> jobs =
           old.jobs.stream().map(it -> ended(it) ? it : source.progress(it.job().id())).toList();
       return new JobList(
-          shown(source, jobs),
+          prepareForDisplay(source, jobs),
           old.inputs,
           analyses(millrace, jobs, previous),
           counts,
@@ -65,7 +65,7 @@ public record JobList(
           .entries()
           .forEach(it -> newest.put(it.job().id(), it));
     }
-    List<JobProgress> jobs = shown(source, List.copyOf(newest.values()));
+    List<JobProgress> jobs = prepareForDisplay(source, List.copyOf(newest.values()));
     Map<JobId, String> inputs =
         InputNames.of(source, jobs, previous.map(JobList::inputs).orElse(Map.of()));
     return new JobList(jobs, inputs, analyses(millrace, jobs, previous), counts, begunNanos);
@@ -101,18 +101,18 @@ public record JobList(
     return jobs.stream().filter(it -> !ended(it)).toList();
   }
 
-  private static List<JobProgress> shown(Jobs source, List<JobProgress> jobs) {
+  private static List<JobProgress> prepareForDisplay(Jobs source, List<JobProgress> jobs) {
     return jobs.stream()
         .sorted(
             Comparator.comparing(JobList::ended).thenComparingLong(it -> -it.job().createdMillis()))
         .limit(MAX_JOBS)
-        .map(it -> ended(it) || it.spread().isPresent() ? it : withWork(source, it))
+        .map(it -> ended(it) || it.spread().isPresent() ? it : withRunningTaskCounts(source, it))
         .toList();
   }
 
   /// Adds the number of running tasks to a job's progress. On a standalone node, only the job's
   /// history has that number.
-  private static JobProgress withWork(Jobs source, JobProgress progress) {
+  private static JobProgress withRunningTaskCounts(Jobs source, JobProgress progress) {
     var work = source.pieces(progress.job().id(), Integer.MAX_VALUE).nodes();
     return progress.with(new JobSpread(work, 0, Optional.empty(), Optional.empty()));
   }

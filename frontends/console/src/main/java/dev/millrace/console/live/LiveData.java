@@ -66,11 +66,12 @@ public final class LiveData {
   Optional<String> digests(ConsoleRequest request) {
     Snapshot<JobList> list = jobsSnapshot(request);
     Snapshot<StoreState> state = storeSnapshot(request);
-    Optional<Object> first =
+    Optional<Object> jobsDigest =
         list.failed() ? Optional.of("null") : list.latest().map(JobList::digest);
-    Optional<Object> second =
+    Optional<Object> storeDigest =
         state.failed() ? Optional.of("null") : state.latest().map(StoreState::digest);
-    return first.flatMap(one -> second.map(two -> "{\"jobs\":" + one + ",\"store\":" + two + "}"));
+    return jobsDigest.flatMap(
+        one -> storeDigest.map(two -> "{\"jobs\":" + one + ",\"store\":" + two + "}"));
   }
 
   private Snapshot<JobList> jobsSnapshot(ConsoleRequest request) {

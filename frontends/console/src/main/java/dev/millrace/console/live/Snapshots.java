@@ -29,7 +29,7 @@ final class Snapshots<V> {
   static final Duration TICK = Duration.ofSeconds(2);
 
   /// A read that takes longer counts as failed.
-  private static final Duration READ_TIME = Duration.ofSeconds(15);
+  private static final Duration READ_TIMEOUT = Duration.ofSeconds(15);
 
   private static final int MAX_VALUES = 2 * OpenStreams.MAX_STREAMS;
 
@@ -72,10 +72,10 @@ final class Snapshots<V> {
     private long begunNanos;
 
     @GuardedBy("this")
-    private Optional<V> before = Optional.empty();
+    private Optional<V> previousValue = Optional.empty();
 
     @GuardedBy("this")
-    private boolean failedBefore;
+    private boolean previousReadFailed;
 
     private Snapshot(Clock clock) {
       this.clock = clock;
@@ -85,9 +85,9 @@ final class Snapshots<V> {
       if (reading != null && !(reading.isDone() && olderThan(TICK))) {
         return;
       }
-      failedBefore = failed();
+      previousReadFailed = failed();
       Optional<V> previous = latest();
-      before = previous;
+      previousValue = previous;
       FutureTask<V> task = new FutureTask<>(() -> read.apply(previous));
       reading = task;
       begunNanos = clock.nanoTime();
@@ -99,7 +99,7 @@ final class Snapshots<V> {
       ReadScope.expire(); // The value may be newer than the caller's read barrier.
       return reading != null && reading.state() == Future.State.SUCCESS
           ? Optional.of(reading.resultNow())
-          : before;
+          : previousValue;
     }
 
     /// Whether [#latest] is out of date, because reading fails or hangs.
@@ -107,13 +107,13 @@ final class Snapshots<V> {
       return reading != null
           && (reading.isDone()
               ? reading.state() != Future.State.SUCCESS
-              : failedBefore || olderThan(READ_TIME));
+              : previousReadFailed || olderThan(READ_TIMEOUT));
     }
 
     /// Waits for the most recently started read, and returns its value or throws its failure.
     V await() {
       try {
-        return reading().get(READ_TIME.toMillis(), TimeUnit.MILLISECONDS);
+        return reading().get(READ_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
       } catch (ExecutionException e) {
         throw e.getCause() instanceof MillraceException failure
             ? failure

@@ -134,18 +134,18 @@ public record StoreState(
             health,
             singleCopyBuckets,
             backup,
-            ledger.map(it -> List.of(it.problems(), shown(it.redundancy()))),
-            machines.stream().map(StoreState::shown).toList(),
+            ledger.map(it -> List.of(it.problems(), displayedValues(it.redundancy()))),
+            machines.stream().map(StoreState::displayedValues).toList(),
             growthBytesPerSecond())
         .hashCode();
   }
 
-  private static List<Object> shown(Redundancy it) {
+  private static List<Object> displayedValues(Redundancy it) {
     return List.of(
         it.versions(), it.lost(), it.atRisk(), it.belowTarget(), it.counting(), it.repairing());
   }
 
-  private static List<Object> shown(Machine it) {
+  private static List<Object> displayedValues(Machine it) {
     return List.of(
         it.id(),
         it.stateText(),

@@ -25,7 +25,7 @@ import java.util.Optional;
 /// @param items the items, or empty if they can't be read
 public record AttentionPanel(Optional<Items> items) {
   /// The maximum number of items shown per topic, except for recordings.
-  private static final int MAX_OF_TOPIC = 5;
+  private static final int MAX_ITEMS_PER_TOPIC = 5;
 
   /// The toast that is shown after items are marked as seen.
   public record Marked(Marks marks, String back) {}
@@ -67,11 +67,11 @@ public record AttentionPanel(Optional<Items> items) {
     return items.stream()
         .flatMap(all -> all.items().stream())
         .filter(item ->
-            isRecording(item) || counts.merge(item.topic(), 1, Integer::sum) <= MAX_OF_TOPIC)
+            isRecording(item) || counts.merge(item.topic(), 1, Integer::sum) <= MAX_ITEMS_PER_TOPIC)
         .toList();
   }
 
-  private long others() {
+  private long countOtherItems() {
     return items.stream()
         .flatMap(all -> all.items().stream())
         .filter(item -> !isRecording(item))
@@ -81,14 +81,14 @@ public record AttentionPanel(Optional<Items> items) {
   /// Returns whether more items will appear once the shown items are marked as seen.
   public boolean hasMore() {
     return items
-        .filter(all -> all.more() || all.recordings() + others() > shown().size())
+        .filter(all -> all.more() || all.recordings() + countOtherItems() > shown().size())
         .isPresent();
   }
 
   /// Returns a sentence such as `2 recordings and 1 other item need attention`.
   public String summary(Formats formats) {
     Items all = items.orElseThrow();
-    long others = others();
+    long others = countOtherItems();
     String recordings =
         (all.more() ? "At least " : "") + formats.count(all.recordings(), "recording");
     return (all.recordings() == 0

@@ -36,7 +36,7 @@ public record DataSafetyStatus(String tone, String sentence, String rest, String
           "bad",
           "Some files can’t be read.",
           "",
-          versions(copies.get().lost()) + " no complete copy on the available disks.");
+          versionsHavePhrase(copies.get().lost()) + " no complete copy on the available disks.");
     }
     if (!health.healthy() && !health.copiesComplete() && state.machines().isEmpty()) {
       return new DataSafetyStatus(
@@ -45,7 +45,7 @@ public record DataSafetyStatus(String tone, String sentence, String rest, String
           "Your files may be at risk.",
           "A machine or a disk needs attention, or copies are missing or still being counted. If this persists, contact your administrator.");
     }
-    return complete(state, health.healthy());
+    return whenNoCopiesMissing(state, health.healthy());
   }
 
   public String icon() {
@@ -65,14 +65,14 @@ public record DataSafetyStatus(String tone, String sentence, String rest, String
           "bad",
           "Some files can’t be read.",
           "",
-          versions(copies.lost()) + " no complete copy on the machines that are online.");
+          versionsHavePhrase(copies.lost()) + " no complete copy on the machines that are online.");
     }
     if (copies.atRisk() > 0) {
       return new DataSafetyStatus(
           "warn",
           "Some files are at risk.",
           "One more failure would lose them.",
-          versions(copies.atRisk()) + " no redundancy left." + repair);
+          versionsHavePhrase(copies.atRisk()) + " no redundancy left." + repair);
     }
     if (copies.counting()) {
       return new DataSafetyStatus(
@@ -86,20 +86,20 @@ public record DataSafetyStatus(String tone, String sentence, String rest, String
           "warn",
           "Your files can be read,",
           "but some copies are missing.",
-          versions(copies.belowTarget()) + " fewer copies than configured." + repair);
+          versionsHavePhrase(copies.belowTarget()) + " fewer copies than configured." + repair);
     }
-    return complete(state, cluster.healthy());
+    return whenNoCopiesMissing(state, cluster.healthy());
   }
 
   /// Returns the verdict for the case in which every file has all the copies that its bucket
   /// requires.
-  private static DataSafetyStatus complete(StoreState state, boolean healthy) {
+  private static DataSafetyStatus whenNoCopiesMissing(StoreState state, boolean healthy) {
     if (state.health().domains() < 2) {
       return new DataSafetyStatus(
           healthy && !state.backup().onStoreDisk() ? "plain" : "warn",
           "Your files are on one machine,",
           healthy ? "with one copy of each." : "and it needs attention.",
-          "No damage has been detected. If the disk fails, " + afterFailure(state));
+          "No damage has been detected. If the disk fails, " + diskFailureConsequence(state));
     }
     List<String> single = state.singleCopyBuckets();
     if (!single.isEmpty()) {
@@ -118,7 +118,7 @@ public record DataSafetyStatus(String tone, String sentence, String rest, String
         "Every file is fully replicated and can survive the loss of a machine.");
   }
 
-  private static String afterFailure(StoreState state) {
+  private static String diskFailureConsequence(StoreState state) {
     if (state.backup().onStoreDisk()) {
       return "the files will be lost, because the backup is on the same disk. "
           + (state.ledger().isPresent() ? "Back up to another disk." : "Ask your administrator.");
@@ -134,7 +134,7 @@ public record DataSafetyStatus(String tone, String sentence, String rest, String
         : "the files will be lost, because Millrace has no backup. Ask your administrator.";
   }
 
-  private static String versions(long count) {
+  private static String versionsHavePhrase(long count) {
     return count == 1 ? "1 file version has" : count + " file versions have";
   }
 }

@@ -74,9 +74,10 @@ public record GettingStartedChecklist(
             .contains(Capability.PUBLIC));
   }
 
-  private static void confirm(ConsoleRequest request, boolean hide, String message) {
-    int number = Math.clamp(request.query().number("number").orElse(0L), 0, Integer.MAX_VALUE);
-    request.call(FirstDayOperations.CONFIRM, new FirstDayOperations.KeySaved(number, hide));
+  private static void confirm(ConsoleRequest request, boolean hideChecklist, String message) {
+    int keyNumber = Math.clamp(request.query().number("number").orElse(0L), 0, Integer.MAX_VALUE);
+    request.call(
+        FirstDayOperations.CONFIRM, new FirstDayOperations.KeySaved(keyNumber, hideChecklist));
     request.done(message, "/");
   }
 

@@ -24,7 +24,7 @@ import java.util.stream.Stream;
 /// @param byLifecycle whether a lifecycle rule sets the expiry, in which case it can't be postponed
 public record FileExpiry(Link link, long millis, long keepMillis, boolean byLifecycle) {
   private static final Comparator<RetentionOperations.Why> EARLIEST =
-      Comparator.comparingLong(why -> why.keptUntilMillis().orElse(Long.MAX_VALUE));
+      Comparator.comparingLong(retention -> retention.keptUntilMillis().orElse(Long.MAX_VALUE));
 
   /// A file that expires less than this long before its link causes no warning. Otherwise a link
   /// and a job result that both last seven days would cause one, because they expire moments apart.
@@ -44,14 +44,14 @@ public record FileExpiry(Link link, long millis, long keepMillis, boolean byLife
             .orElse(request.clock().currentMillis() + Duration.ofDays(365).toMillis());
     return files(link)
         .limit(CHECKED_FILES)
-        .flatMap(file -> earlyEnd(request, link, file).stream())
+        .flatMap(file -> retentionIfExpiresEarly(request, link, file).stream())
         .min(EARLIEST)
-        .map(why ->
+        .map(retention ->
             new FileExpiry(
                 link,
-                why.keptUntilMillis().orElseThrow(),
+                retention.keptUntilMillis().orElseThrow(),
                 keepMillis,
-                why.lifecycle().isPresent()));
+                retention.lifecycle().isPresent()));
   }
 
   private static Stream<RetentionOperations.OfVersion> files(Link link) {
@@ -64,12 +64,12 @@ public record FileExpiry(Link link, long millis, long keepMillis, boolean byLife
   }
 
   /// Returns the file's retention details if it expires before the link does, and otherwise empty.
-  private static Optional<RetentionOperations.Why> earlyEnd(
+  private static Optional<RetentionOperations.Why> retentionIfExpiresEarly(
       ConsoleRequest request, Link link, RetentionOperations.OfVersion file) {
     // The call fails when the file was deleted a moment ago.
     return Failures.emptyOn(Failures.USER_ERRORS, () -> request.call(RetentionOperations.WHY, file))
-        .filter(why ->
-            why.keptUntilMillis().orElse(Long.MAX_VALUE)
+        .filter(retention ->
+            retention.keptUntilMillis().orElse(Long.MAX_VALUE)
                 < link.expiresMillis().orElse(Long.MAX_VALUE) - TOLERANCE.toMillis());
   }
 
@@ -81,7 +81,8 @@ public record FileExpiry(Link link, long millis, long keepMillis, boolean byLife
     long untilMillis = of(request, link).map(FileExpiry::keepMillis).orElse(0L);
     List<RetentionOperations.Why> kept =
         files(link)
-            .filter(file -> link.items().isEmpty() || earlyEnd(request, link, file).isPresent())
+            .filter(file ->
+                link.items().isEmpty() || retentionIfExpiresEarly(request, link, file).isPresent())
             .map(file ->
                 request.call(
                     RetentionOperations.KEEP_VERSION,

@@ -16,7 +16,7 @@ final class LinkPreviews {
 
   private LinkPreviews() {}
 
-  static boolean sent(Exchange exchange) {
+  static boolean isPreviewRequest(Exchange exchange) {
     return exchange.header("User-Agent").filter(AGENTS.asPredicate()).isPresent();
   }
 }

@@ -39,7 +39,7 @@ public final class SharePages {
 
   /// Headers that keep caches from serving the link's contents, and proxies from hiding an
   /// interrupted download.
-  private static final Map<String, String> BYTES_HEADERS =
+  private static final Map<String, String> CONTENT_HEADERS =
       Map.of("Cache-Control", "no-store", "X-Accel-Buffering", "no", "X-Robots-Tag", "noindex");
 
   private final Access access;
@@ -101,7 +101,7 @@ public final class SharePages {
     String path = request.query().text("path");
     boolean folder = link.about().folder() && (path.isEmpty() || path.endsWith("/"));
     Optional<Long> planFrom = request.query().number("plan");
-    if (link.inbox().isPresent() && (acceptsHtml() || LinkPreviews.sent(exchange))) {
+    if (link.inbox().isPresent() && (acceptsHtml() || LinkPreviews.isPreviewRequest(exchange))) {
       request.page(
           "share/upload",
           new SharePageContent.Upload(
@@ -110,7 +110,7 @@ public final class SharePages {
       String name = SharePageContent.name(link.about(), path);
       sendPlan(
           folder ? LinkPlan.relayed(name + ".zip", 0, "") : link.plan(path, name, planFrom.get()));
-    } else if (LinkPreviews.sent(exchange)
+    } else if (LinkPreviews.isPreviewRequest(exchange)
         || (acceptsHtml() && !request.query().checked("download"))) {
       link.requireDownloadsLeft();
       request.page(
@@ -137,7 +137,7 @@ public final class SharePages {
     } else {
       VersionResponse response = new VersionResponse(exchange);
       (path.isEmpty() ? response.named(link.about().name()) : response)
-          .withHeaders(_ -> BYTES_HEADERS)
+          .withHeaders(_ -> CONTENT_HEADERS)
           .send(choice -> link.open(path, choice));
     }
   }
@@ -160,10 +160,10 @@ public final class SharePages {
                 new MillraceException(
                     ErrorCode.ACCESS_DENIED,
                     "link: it doesn't accept uploads: ask the sender for an upload link"));
-    Optional<Long> announced = request.query().number("room");
-    if (announced.isPresent()) {
-      inbox.requireRoom(announced.get());
-      exchange.respond(new Response(200, BYTES_HEADERS, new byte[0]));
+    Optional<Long> announcedBytes = request.query().number("room");
+    if (announcedBytes.isPresent()) {
+      inbox.requireRoom(announcedBytes.get());
+      exchange.respond(new Response(200, CONTENT_HEADERS, new byte[0]));
       return;
     }
     long sizeBytes =
@@ -177,18 +177,18 @@ public final class SharePages {
         request.query().text("batch"),
         sizeBytes,
         exchange.body());
-    exchange.respond(new Response(201, BYTES_HEADERS, new byte[0]));
+    exchange.respond(new Response(201, CONTENT_HEADERS, new byte[0]));
   }
 
   private void sendPlan(LinkPlan plan) {
-    Map<String, String> headers = new HashMap<>(BYTES_HEADERS);
+    Map<String, String> headers = new HashMap<>(CONTENT_HEADERS);
     headers.put("Content-Type", ApiNames.JSON);
     exchange.respond(new Response(200, headers, PlanJson.of(plan).bytes()));
   }
 
   private void sendZip(OpenLink link, String path) {
     String name = SharePageContent.name(link.about(), path);
-    Map<String, String> headers = new HashMap<>(BYTES_HEADERS);
+    Map<String, String> headers = new HashMap<>(CONTENT_HEADERS);
     headers.put("Content-Type", "application/zip");
     headers.put("Content-Disposition", ContentDisposition.attachment(name + ".zip"));
     headers.put("X-Content-Type-Options", "nosniff");
@@ -199,9 +199,9 @@ public final class SharePages {
   /// Checks the submitted password, and sets a cookie with a temporary token that replaces the
   /// password in later requests.
   private void unlock() {
-    String pass = open(Optional.of(request.form().text("password"))).pass();
-    if (!pass.isEmpty()) {
-      exchange.setCookie(cookieName(), pass, Optional.empty());
+    String passwordToken = open(Optional.of(request.form().text("password"))).pass();
+    if (!passwordToken.isEmpty()) {
+      exchange.setCookie(cookieName(), passwordToken, Optional.empty());
     }
     request.redirect(thisPage());
   }
@@ -289,7 +289,7 @@ public final class SharePages {
   }
 
   private void sendFailure(MillraceException failure) {
-    Map<String, String> headers = new HashMap<>(BYTES_HEADERS);
+    Map<String, String> headers = new HashMap<>(CONTENT_HEADERS);
     headers.put("Content-Type", ApiNames.JSON);
     if (failure.code() == ErrorCode.UNAUTHENTICATED) {
       headers.put("WWW-Authenticate", "Basic realm=\"share link\", charset=\"UTF-8\"");

@@ -92,7 +92,7 @@ public record LineChart(
       DoubleSummaryStatistics range) {
     double height = range.getMax() - range.getMin();
     var path = new StringBuilder();
-    boolean joined = false;
+    boolean continuesLine = false;
     for (var row : rows.entrySet()) {
       double value = Numbers.parse(row.getValue().get(column), '.');
       if (Double.isFinite(value)) {
@@ -100,11 +100,11 @@ public record LineChart(
         path.append(
             String.format(
                 Locale.ROOT,
-                joined ? "L%.2f %.2f" : "M%.2f %.2fh0",
+                continuesLine ? "L%.2f %.2f" : "M%.2f %.2fh0",
                 100.0 * (row.getKey() - from) / (to - from),
                 height == 0 ? 50 : 100 * (range.getMax() - value) / height));
       }
-      joined = Double.isFinite(value);
+      continuesLine = Double.isFinite(value);
     }
     return path.toString();
   }

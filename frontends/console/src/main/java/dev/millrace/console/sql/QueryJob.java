@@ -39,10 +39,11 @@ public record QueryJob(JobSummary summary, Query query, Optional<ResultTable> ta
         Query.of(summary.job().spec().program())
             .orElseThrow(() -> invalid("job " + id + ": not a query: open it under Jobs"));
     boolean shown = query.format() == ResultFormat.TABLE && summary.job().output().isPresent();
-    return new QueryJob(summary, query, shown ? read(request, summary.job()) : Optional.empty());
+    return new QueryJob(
+        summary, query, shown ? readResultTable(request, summary.job()) : Optional.empty());
   }
 
-  private static Optional<ResultTable> read(ConsoleRequest request, JobInfo job) {
+  private static Optional<ResultTable> readResultTable(ConsoleRequest request, JobInfo job) {
     var bytes = new ByteArrayOutputStream();
     try {
       request

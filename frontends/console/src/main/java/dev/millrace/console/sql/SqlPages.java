@@ -28,8 +28,8 @@ import java.util.Optional;
 /// runs as a job of the caller.
 public final class SqlPages {
   private static final JobOptions OPTIONS =
-      new JobOptions(Query.USUAL_LIMITS, false, Priority.NORMAL);
-  private static final int MAX_CHOSEN = 4;
+      new JobOptions(Query.DEFAULT_LIMITS, false, Priority.NORMAL);
+  private static final int MAX_SELECTED_TABLES = 4;
 
   /// The contents of the SQL page.
   ///
@@ -59,7 +59,7 @@ public final class SqlPages {
     routes.get(
         "/live/sql/{id}/columns",
         request -> request.fragment("sql/columns", new Columns(job(request))));
-    routes.post("/sql", SqlPages::ask);
+    routes.post("/sql", SqlPages::submitQuery);
     routes.get("/sql/{id}", SqlPages::show);
     routes.get("/live/sql/{id}", request -> request.fragment("sql/result", job(request)));
     routes.post("/sql/{id}/export", SqlPages::export);
@@ -119,10 +119,10 @@ public final class SqlPages {
 
   private static void describe(ConsoleRequest request) {
     List<String> chosen = request.form().decoded("input");
-    if (chosen.isEmpty() || chosen.size() > MAX_CHOSEN) {
+    if (chosen.isEmpty() || chosen.size() > MAX_SELECTED_TABLES) {
       throw invalid(
           "You have selected %s items. Select 1 to %s files or folders"
-              .formatted(chosen.size(), MAX_CHOSEN));
+              .formatted(chosen.size(), MAX_SELECTED_TABLES));
     }
     List<Columns> tables = new ArrayList<>();
     for (String path : chosen) {
@@ -140,7 +140,7 @@ public final class SqlPages {
     request.fragment("sql/chosen", new SelectedTables(tables));
   }
 
-  private static void ask(ConsoleRequest request) {
+  private static void submitQuery(ConsoleRequest request) {
     var query =
         new Query(
             request.form().required("query"),
@@ -179,7 +179,8 @@ public final class SqlPages {
         request.jobs().explain(JobPages.id(request), Integer.MAX_VALUE).inputs();
     request.fragment(
         "sql/result",
-        submit(request, over(query, inputs.stream().map(Explanation.Input::ref).toList())));
+        submit(
+            request, jobRequestFor(query, inputs.stream().map(Explanation.Input::ref).toList())));
   }
 
   private static void preview(ConsoleRequest request) {
@@ -192,13 +193,13 @@ public final class SqlPages {
             List.of(),
             List.of());
     try {
-      request.fragment("sql/preview", submit(request, over(query, List.of(file))));
+      request.fragment("sql/preview", submit(request, jobRequestFor(query, List.of(file))));
     } catch (MillraceException e) {
       request.fragment("frame/problem", Problem.of(e));
     }
   }
 
-  private static JobRequest over(Query query, List<ObjectRef> inputs) {
+  private static JobRequest jobRequestFor(Query query, List<ObjectRef> inputs) {
     return new JobRequest(
         query.program(),
         inputs,

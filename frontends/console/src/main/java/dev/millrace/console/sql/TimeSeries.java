@@ -49,7 +49,7 @@ record TimeSeries(
   /// last numeric column is never a label, because it holds the values.
   private static Optional<TimeSeries> of(ResultTable table, int time) {
     List<Column> columns = table.columns();
-    int values =
+    int valueColumn =
         IntStream.range(0, columns.size())
             .filter(i -> i != time && columns.get(i).numeric())
             .max()
@@ -58,8 +58,8 @@ record TimeSeries(
     IntStream.range(0, columns.size())
         .filter(i -> i != time && !columns.get(i).numeric())
         .forEach(candidates::add);
-    int texts = candidates.size();
-    IntStream.range(0, values)
+    int textColumnCount = candidates.size();
+    IntStream.range(0, valueColumn)
         .filter(i -> i != time && isInteger(columns.get(i)))
         .forEach(candidates::add);
 
@@ -67,7 +67,7 @@ record TimeSeries(
     if (single.isPresent()) {
       // No time occurs twice, but there may still be groups that were measured on different days.
       // Split by the first text column if that gives every group several rows.
-      return split(table, time, candidates.subList(0, Math.min(1, texts)))
+      return split(table, time, candidates.subList(0, Math.min(1, textColumnCount)))
           .filter(it -> it.groups.values().stream().allMatch(rows -> rows.size() > 1))
           .or(() -> single);
     }

@@ -46,8 +46,8 @@ public final class JsonSchemas {
 
   private final SchemaGenerator generator;
 
-  /// @param optional whether a field of this type may be left out
-  private JsonSchemas(Predicate<Class<?>> optional, Set<Class<?>> inCapitals) {
+  /// @param isOptionalType whether a field of this type may be left out
+  private JsonSchemas(Predicate<Class<?>> isOptionalType, Set<Class<?>> inCapitals) {
     var config =
         new SchemaGeneratorConfigBuilder(SchemaVersion.DRAFT_2020_12, OptionPreset.PLAIN_JSON)
             .with(Option.INLINE_ALL_SCHEMAS, Option.MAP_VALUES_AS_ADDITIONAL_PROPERTIES)
@@ -62,7 +62,7 @@ public final class JsonSchemas {
                         : value.name().toLowerCase(Locale.ROOT)));
     config
         .forFields()
-        .withRequiredCheck(field -> !optional.test(field.getDeclaredType().getErasedType()))
+        .withRequiredCheck(field -> !isOptionalType.test(field.getDeclaredType().getErasedType()))
         .withPropertyNameOverrideResolver(JsonSchemas::declaredName);
     config.forTypesInGeneral().withCustomDefinitionProvider(JsonSchemas::definition);
     this.generator = new SchemaGenerator(config.build());

@@ -65,8 +65,8 @@ public final class Acls {
   /// Returns the ACL in the request's headers. Empty if there is none, or if ACLs are ignored for
   /// this request.
   private static Optional<Acl> effectiveAcl(S3Call call, Grantee owner, Grantee bucketOwner) {
-    boolean asked = call.request().headers().keySet().stream().anyMatch(Acls::isHeader);
-    return asked && !call.access().ignoresAcls()
+    boolean hasAclHeaders = call.request().headers().keySet().stream().anyMatch(Acls::isHeader);
+    return hasAclHeaders && !call.access().ignoresAcls()
         ? inHeaders(call, owner, bucketOwner)
         : Optional.empty();
   }
@@ -84,9 +84,10 @@ public final class Acls {
   /// Returns the ACL of a new multipart upload, which always records the account that started the
   /// upload as its owner.
   ///
-  /// @param asked the requested ACL in its stored form, or an empty string if none was requested
-  public static String ofNewUpload(S3Call call, String asked) {
-    return asked.isEmpty() ? Acl.ofOwner(Grantee.of(call.caller())).text() : asked;
+  /// @param requestedAcl the requested ACL in its stored form, or an empty string if none was
+  ///   requested
+  public static String ofNewUpload(S3Call call, String requestedAcl) {
+    return requestedAcl.isEmpty() ? Acl.ofOwner(Grantee.of(call.caller())).text() : requestedAcl;
   }
 
   /// Returns a version's ACL. A version without its own ACL belongs to the bucket's owner.
@@ -130,7 +131,7 @@ public final class Acls {
             .stat(
                 new ObjectRef(
                     call.bucket(), call.key(), call.parameter("versionId").map(S3Call::versionId)));
-    call.confirm(version.details());
+    call.recheckPermissions(version.details());
     return version;
   }
 
@@ -150,9 +151,9 @@ public final class Acls {
       List<XmlElement> grants =
           XmlElement.parse(body, "AccessControlPolicy")
               .optional("AccessControlList")
-              .map(it -> it.only("Grant").children())
+              .map(it -> it.allowOnly("Grant").children())
               .orElse(List.of());
-      return bounded(owner, grants.stream().map(grant -> entry(call, grant)));
+      return aclWithinEntryLimit(owner, grants.stream().map(grant -> entry(call, grant)));
     });
   }
 
@@ -184,7 +185,8 @@ public final class Acls {
     if (canned.isPresent()) {
       throw S3Error.INVALID_REQUEST.exception("Give either x-amz-acl or x-amz-grant- headers");
     }
-    return Optional.of(bounded(owner, headers.stream().flatMap(header -> entries(call, header))));
+    return Optional.of(
+        aclWithinEntryLimit(owner, headers.stream().flatMap(header -> entries(call, header))));
   }
 
   private static Stream<Entry> entries(S3Call call, String header) {
@@ -205,7 +207,7 @@ public final class Acls {
         });
   }
 
-  private static Acl bounded(Grantee owner, Stream<Entry> entries) {
+  private static Acl aclWithinEntryLimit(Grantee owner, Stream<Entry> entries) {
     List<Entry> first = entries.limit(MAX_ENTRIES + 1).toList();
     if (first.size() > MAX_ENTRIES) {
       throw S3Error.MALFORMED_ACL.exception("An ACL can have at most " + MAX_ENTRIES + " grants");

@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 public final class Cors {
   private static final int XML_BYTES = 20 << 10;
   private static final String ROOT = "CORSConfiguration";
-  private static final String METHOD = "access-control-request-method";
+  private static final String REQUEST_METHOD_HEADER = "access-control-request-method";
 
   private static final List<String> METHODS = List.of("GET", "HEAD", "PUT", "POST", "DELETE");
 
@@ -59,7 +59,7 @@ public final class Cors {
 
   public static void put(S3Call call) {
     List<CorsRule> rules =
-        XmlElement.parse(call.bytes(XML_BYTES), ROOT).only("CORSRule").children().stream()
+        XmlElement.parse(call.bytes(XML_BYTES), ROOT).allowOnly("CORSRule").children().stream()
             .map(CorsXml::rule)
             .toList();
     if (rules.isEmpty()) {
@@ -82,19 +82,19 @@ public final class Cors {
       S3Request request, S3Access access, List<String> origins, Map<String, String> response) {
     boolean preflight = request.method().equals("OPTIONS");
     Optional<String> origin = request.header("origin");
-    if (preflight && (origin.isEmpty() || request.header(METHOD).isEmpty())) {
+    if (preflight && (origin.isEmpty() || request.header(REQUEST_METHOD_HEADER).isEmpty())) {
       throw S3Error.BAD_REQUEST.exception(
           "OPTIONS needs the headers Origin and Access-Control-Request-Method");
     }
-    List<CorsRule> own = rules(request, access);
-    boolean general = own.isEmpty() && !origins.isEmpty();
+    List<CorsRule> bucketRules = rules(request, access);
+    boolean usesServerDefault = bucketRules.isEmpty() && !origins.isEmpty();
     List<CorsRule> rules =
-        general
+        usesServerDefault
             ? List.of(
                 new CorsRule(
                     Optional.empty(), origins, METHODS, List.of("*"), EXPOSED, Optional.empty()))
-            : own;
-    String method = request.header(METHOD).orElse(request.method());
+            : bucketRules;
+    String method = request.header(REQUEST_METHOD_HEADER).orElse(request.method());
     List<String> headers =
         request.header("access-control-request-headers").stream()
             .flatMap(it -> Stream.of(it.toLowerCase(Locale.ROOT).split(",", -1)))
@@ -109,7 +109,12 @@ public final class Cors {
           && anyMatches(rule.origins(), origin.get())
           && rule.methods().contains(method)
           && headers.stream().allMatch(name -> anyMatches(rule.headers(), name))) {
-        allow(rule, origin.get(), !general && rule.origins().contains("*"), headers, response);
+        allow(
+            rule,
+            origin.get(),
+            !usesServerDefault && rule.origins().contains("*"),
+            headers,
+            response);
         return;
       }
     }
@@ -137,11 +142,11 @@ public final class Cors {
   private static void allow(
       CorsRule rule,
       String origin,
-      boolean any,
+      boolean anyOrigin,
       List<String> headers,
       Map<String, String> response) {
-    response.put("Access-Control-Allow-Origin", any ? "*" : origin);
-    if (!any) {
+    response.put("Access-Control-Allow-Origin", anyOrigin ? "*" : origin);
+    if (!anyOrigin) {
       response.put("Access-Control-Allow-Credentials", "true");
     }
     response.put("Access-Control-Allow-Methods", String.join(", ", rule.methods()));

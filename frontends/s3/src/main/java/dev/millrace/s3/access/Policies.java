@@ -56,7 +56,7 @@ public final class Policies {
 
   private static BucketAccess.Policy parse(S3Call call) {
     try {
-      return call.access().policy(new String(call.bytes(POLICY_BYTES), UTF_8));
+      return call.access().parsePolicy(new String(call.bytes(POLICY_BYTES), UTF_8));
     } catch (MillraceException e) {
       throw e.code() == ErrorCode.INVALID_ARGUMENT
           ? S3Error.MALFORMED_POLICY.exception(String.valueOf(e.getMessage()))
@@ -71,10 +71,10 @@ public final class Policies {
 
   public static void status(S3Call call) {
     BucketAccess access = access(call);
-    boolean open =
+    boolean isPublic =
         access.acl().grantsToGroup()
             || access.policy().filter(BucketAccess.Policy::open).isPresent();
-    call.respond(new XmlWriter("PolicyStatus").add("IsPublic", open));
+    call.respond(new XmlWriter("PolicyStatus").add("IsPublic", isPublic));
   }
 
   public static void getBlock(S3Call call) {
@@ -89,7 +89,7 @@ public final class Policies {
   }
 
   public static void putBlock(S3Call call) {
-    XmlElement xml = call.xml(BLOCK).only(FLAGS);
+    XmlElement xml = call.xml(BLOCK).allowOnly(FLAGS);
     List<Boolean> on =
         Stream.of(FLAGS)
             .map(name -> xml.optional(name).map(XmlElement::flag).orElse(false))

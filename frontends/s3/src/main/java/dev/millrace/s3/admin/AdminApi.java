@@ -32,7 +32,7 @@ public final class AdminApi {
   private static final int UPGRADE_REQUIRED = 426;
 
   /// Maps a pattern in the name of an unsupported call to the Millrace command to suggest.
-  private static final List<Map.Entry<String, String>> COMMANDS =
+  private static final List<Map.Entry<String, String>> SUGGESTED_COMMANDS =
       List.of(
           Map.entry("service-account|access-key", "'millrace users keys' and 'users revoke-key'"),
           Map.entry("group", "'millrace groups'"),
@@ -127,7 +127,7 @@ public final class AdminApi {
       default ->
           throw S3Error.NOT_IMPLEMENTED.exception(
               "Millrace does not support this 'mc admin' command, and nothing was changed: see "
-                  + COMMANDS.stream()
+                  + SUGGESTED_COMMANDS.stream()
                       .filter(it -> Pattern.compile(it.getKey()).matcher(route).find())
                       .map(Map.Entry::getValue)
                       .findFirst()

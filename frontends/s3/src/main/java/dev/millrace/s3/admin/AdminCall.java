@@ -47,8 +47,8 @@ record AdminCall(
     return "AdminCall[" + request.rawPath() + "]";
   }
 
-  <Q extends Record, A extends Record> A run(Operation<Q, A> operation, Q asked) {
-    return millrace.call(operation, asked);
+  <Q extends Record, A extends Record> A run(Operation<Q, A> operation, Q operationRequest) {
+    return millrace.call(operation, operationRequest);
   }
 
   String parameter(String name) {
@@ -102,13 +102,14 @@ record AdminCall(
   /// MinIO name. If one entry's MinIO name equals another entry's Millrace name, the MinIO name
   /// wins.
   ///
-  /// @param ofMinio maps MinIO names to Millrace names
+  /// @param millraceNameByMinioName maps MinIO names to Millrace names
   private static <T> Map<String, T> byName(
-      List<T> all, Function<T, String> name, Map<String, String> ofMinio) {
+      List<T> all, Function<T, String> name, Map<String, String> millraceNameByMinioName) {
     Map<String, T> own = all.stream().collect(Collectors.toMap(name, it -> it));
     Map<String, T> named = new TreeMap<>(own);
-    named.keySet().removeAll(Set.copyOf(ofMinio.values()));
-    ofMinio.forEach((source, here) -> named.compute(source, (_, _) -> own.get(here)));
+    named.keySet().removeAll(Set.copyOf(millraceNameByMinioName.values()));
+    millraceNameByMinioName.forEach(
+        (minioName, millraceName) -> named.compute(minioName, (_, _) -> own.get(millraceName)));
     return named;
   }
 

@@ -126,9 +126,9 @@ final class AdminCipher {
   /// Derives a key with Argon2. A derivation needs 64 MiB, a quarter of a node's smallest heap, so
   /// only one runs at a time, and only if there is enough free memory.
   private synchronized byte[] argon2(String secret, byte[] salt) {
-    if (!hasRoom()) {
+    if (!hasEnoughFreeHeap()) {
       System.gc(); // house: garbage counts as used, and a lack of memory ends the node.
-      if (!hasRoom()) {
+      if (!hasEnoughFreeHeap()) {
         throw new MillraceException(
             ErrorCode.BUSY, "mc admin: the node is short of memory: try again");
       }
@@ -146,7 +146,7 @@ final class AdminCipher {
     return key;
   }
 
-  private static boolean hasRoom() {
+  private static boolean hasEnoughFreeHeap() {
     Runtime heap = Runtime.getRuntime();
     return heap.maxMemory() - heap.totalMemory() + heap.freeMemory() > (3L * ARGON2_KIB / 2) << 10;
   }

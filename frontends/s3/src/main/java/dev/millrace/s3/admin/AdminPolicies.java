@@ -62,7 +62,8 @@ record AdminPolicies(AdminCall call) {
     String group = request.path("group").asText("");
     Holder holder =
         holder(group.isEmpty() ? request.path("user").asText("") : group, !group.isEmpty());
-    List<String> names = known(request.path("policies").valueStream().map(JsonNode::asText));
+    List<String> names =
+        requireExistingPolicies(request.path("policies").valueStream().map(JsonNode::asText));
     change(holder, attach ? names : List.of(), attach ? List.of() : names);
     return new Response(204, Map.of(), new byte[0]);
   }
@@ -72,7 +73,7 @@ record AdminPolicies(AdminCall call) {
   Response replace() {
     Holder holder = holder(call.parameter("userOrGroup"), call.parameter("isGroup").equals("true"));
     List<String> names =
-        known(
+        requireExistingPolicies(
             Stream.of(call.parameter("policyName").split(",", -1))
                 .map(String::strip)
                 .filter(it -> !it.isEmpty()));
@@ -80,7 +81,7 @@ record AdminPolicies(AdminCall call) {
     return AdminCall.DONE;
   }
 
-  private List<String> known(Stream<String> names) {
+  private List<String> requireExistingPolicies(Stream<String> names) {
     Set<String> present = documents().keySet();
     List<String> all = names.distinct().toList();
     for (String name : all) {

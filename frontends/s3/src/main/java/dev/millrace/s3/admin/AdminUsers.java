@@ -51,7 +51,7 @@ record AdminUsers(AdminCall call) {
   }
 
   Response remove() {
-    var _ = call.run(AccountOperations.REMOVE_USER, new Named(named().name()));
+    var _ = call.run(AccountOperations.REMOVE_USER, new Named(requestedUser().name()));
     return AdminCall.DONE;
   }
 
@@ -64,7 +64,7 @@ record AdminUsers(AdminCall call) {
         call.run(
             AccountOperations.CHANGE_USER,
             new ChangeUser(
-                named().name(),
+                requestedUser().name(),
                 Optional.empty(),
                 Optional.of(status.equals(ENABLED)),
                 Optional.empty()));
@@ -79,10 +79,10 @@ record AdminUsers(AdminCall call) {
   }
 
   Response info() {
-    return AdminCall.json(describe(named(), call.groups()));
+    return AdminCall.json(describe(requestedUser(), call.groups()));
   }
 
-  private User named() {
+  private User requestedUser() {
     return call.user(call.parameter("accessKey"));
   }
 
@@ -96,9 +96,9 @@ record AdminUsers(AdminCall call) {
         keysOf(groups, it -> it.members().contains(user.name())));
   }
 
-  private static <T> List<String> keysOf(Map<String, T> all, Predicate<T> wanted) {
+  private static <T> List<String> keysOf(Map<String, T> all, Predicate<T> filter) {
     return all.entrySet().stream()
-        .filter(it -> wanted.test(it.getValue()))
+        .filter(it -> filter.test(it.getValue()))
         .map(Map.Entry::getKey)
         .toList();
   }
@@ -156,7 +156,7 @@ record AdminUsers(AdminCall call) {
     JsonNode key = call.decrypted();
     requireEnabled(key);
     JsonNode policy = key.path("policy");
-    var terms =
+    var keySettings =
         new CreateKey(
             Optional.of(parent(key.path("targetUser").asText(""))),
             (key.path("name").asText("") + " " + key.path("description").asText("")).strip(),
@@ -169,7 +169,7 @@ record AdminUsers(AdminCall call) {
         call.run(
             MinioUserOperations.ADD_KEY,
             new ChosenKey(
-                key.path("accessKey").asText(""), key.path("secretKey").asText(""), terms));
+                key.path("accessKey").asText(""), key.path("secretKey").asText(""), keySettings));
     return call.encrypted(
         Map.of(
             "credentials",
@@ -179,7 +179,7 @@ record AdminUsers(AdminCall call) {
                 "secretKey",
                 issued.secretKey(),
                 "expiration",
-                time(terms.lifeMillis().map(life -> nowMillis + life)))));
+                time(keySettings.lifeMillis().map(life -> nowMillis + life)))));
   }
 
   /// Rejects a request to create a disabled service account, because every stored key is active.
@@ -252,12 +252,12 @@ record AdminUsers(AdminCall call) {
   }
 
   Response key() {
-    return call.encrypted(withoutNever(describeKey(serviceAccount())));
+    return call.encrypted(withoutUnsetExpiration(describeKey(serviceAccount())));
   }
 
   /// Removes the expiration field from a key that never expires. Otherwise `svcacct info` would
   /// show 1970 as a time in the past.
-  static Map<String, Object> withoutNever(Map<String, Object> description) {
+  static Map<String, Object> withoutUnsetExpiration(Map<String, Object> description) {
     Map<String, Object> fields = new TreeMap<>(description);
     fields.remove("expiration", time(Optional.empty()));
     return fields;

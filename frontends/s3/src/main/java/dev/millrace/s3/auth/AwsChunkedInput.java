@@ -35,7 +35,7 @@ final class AwsChunkedInput extends BlockInput {
   private final Optional<ChunkSignatures> signatures;
   private final Optional<String> trailerName;
 
-  private @Nullable Hasher chunk;
+  private @Nullable Hasher chunkHasher;
   private String signature = "";
   private long leftInChunk;
   private boolean ended;
@@ -67,8 +67,8 @@ final class AwsChunkedInput extends BlockInput {
     if (count < 0) {
       throw S3Error.INCOMPLETE_BODY.exception();
     }
-    if (chunk != null) {
-      chunk.update(target, offset, count);
+    if (chunkHasher != null) {
+      chunkHasher.update(target, offset, count);
     }
     leftInChunk -= count;
     if (leftInChunk == 0) {
@@ -87,7 +87,7 @@ final class AwsChunkedInput extends BlockInput {
     }
     leftInChunk = Long.parseLong(head.group(1), 16);
     signature = Objects.requireNonNullElse(head.group(2), "");
-    chunk = signatures.isPresent() ? Hasher.digest("SHA-256") : null;
+    chunkHasher = signatures.isPresent() ? Hasher.digest("SHA-256") : null;
     if (leftInChunk == 0) {
       verifyChunk();
       readTrailer();
@@ -96,8 +96,8 @@ final class AwsChunkedInput extends BlockInput {
   }
 
   private void verifyChunk() {
-    if (chunk != null) {
-      signatures.orElseThrow().verifyChunk(chunk.finish(), signature);
+    if (chunkHasher != null) {
+      signatures.orElseThrow().verifyChunk(chunkHasher.finish(), signature);
     }
   }
 

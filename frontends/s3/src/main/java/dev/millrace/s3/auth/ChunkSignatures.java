@@ -13,10 +13,10 @@ final class ChunkSignatures {
   private final String timeAndScope;
   private String previous;
 
-  ChunkSignatures(SigningKey key, String time, String scope, String seed) {
+  ChunkSignatures(SigningKey key, String time, String scope, String requestSignature) {
     this.key = key;
     this.timeAndScope = time + "\n" + scope;
-    this.previous = seed;
+    this.previous = requestSignature;
   }
 
   void verifyChunk(byte[] sha256, String signature) {
@@ -29,7 +29,7 @@ final class ChunkSignatures {
   }
 
   private void verify(String kind, String digests, String signature) {
-    if (!key.signed(
+    if (!key.verify(
         String.join("\n", SigningKey.ALGORITHM + kind, timeAndScope, previous, digests),
         signature)) {
       throw S3Error.SIGNATURE_DOES_NOT_MATCH.exception("The signature of a chunk does not match");

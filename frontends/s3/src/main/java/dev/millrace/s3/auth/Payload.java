@@ -36,7 +36,7 @@ public final class Payload extends BlockInput {
   private record Expected(Hasher hasher, Predicate<byte[]> matches, S3Error error) {}
 
   private final Supplier<InputStream> opener;
-  private final List<Expected> expected = new ArrayList<>();
+  private final List<Expected> expectedDigests = new ArrayList<>();
   private OptionalLong length;
   private Optional<byte[]> md5 = Optional.empty();
   private Optional<ChecksumAlgorithm> algorithm = Optional.empty();
@@ -50,13 +50,13 @@ public final class Payload extends BlockInput {
   /// Validates the headers that describe the body, without reading it.
   ///
   /// @param rawLength the length of the stream that `raw` supplies, if known
-  /// @param ownChecksum whether an `x-amz-checksum-` header describes this body
+  /// @param checksumHeaderApplies whether an `x-amz-checksum-` header describes this body
   public Payload(
       S3Request request,
       Signer signer,
       Supplier<InputStream> raw,
       OptionalLong rawLength,
-      boolean ownChecksum) {
+      boolean checksumHeaderApplies) {
     String hash = request.header(Signatures.CONTENT_SHA256).orElse(Signatures.UNSIGNED_PAYLOAD);
     Optional<String> trailer =
         request.header("x-amz-trailer").map(name -> name.toLowerCase(Locale.ROOT));
@@ -89,7 +89,7 @@ public final class Payload extends BlockInput {
         request
             .header("content-md5")
             .map(text -> base64(text, MD5_BYTES).orElseThrow(S3Error.INVALID_DIGEST::exception));
-    findChecksum(request, trailer, ownChecksum);
+    expectChecksum(request, trailer, checksumHeaderApplies);
   }
 
   private void expectSha256(String hex) {
@@ -97,7 +97,7 @@ public final class Payload extends BlockInput {
       throw S3Error.INVALID_ARGUMENT.exception(
           "x-amz-content-sha256 must be a SHA-256, UNSIGNED-PAYLOAD or a known kind of STREAMING");
     }
-    expected.add(
+    expectedDigests.add(
         new Expected(
             Hasher.digest("SHA-256"),
             value -> Text.hex(value).equalsIgnoreCase(hex),
@@ -112,24 +112,28 @@ public final class Payload extends BlockInput {
     return text.isPresent() ? OptionalLong.of(Long.parseLong(text.get())) : OptionalLong.empty();
   }
 
-  private void findChecksum(S3Request request, Optional<String> trailer, boolean inHeader) {
-    for (ChecksumAlgorithm each : ChecksumAlgorithm.values()) {
-      Optional<String> sent = inHeader ? request.header(each.header()) : Optional.empty();
-      boolean follows = trailer.isPresent() && trailer.get().equals(each.header());
-      if (sent.isEmpty() && !follows) {
+  private void expectChecksum(
+      S3Request request, Optional<String> trailer, boolean checksumHeaderApplies) {
+    for (ChecksumAlgorithm candidate : ChecksumAlgorithm.values()) {
+      Optional<String> sent =
+          checksumHeaderApplies ? request.header(candidate.header()) : Optional.empty();
+      boolean inTrailer = trailer.isPresent() && trailer.get().equals(candidate.header());
+      if (sent.isEmpty() && !inTrailer) {
         continue;
       }
-      if (algorithm.isPresent() || (sent.isPresent() && follows)) {
+      if (algorithm.isPresent() || (sent.isPresent() && inTrailer)) {
         throw S3Error.INVALID_REQUEST.exception("Expecting a single x-amz-checksum- header");
       }
-      algorithm = Optional.of(each);
-      expected.add(
+      algorithm = Optional.of(candidate);
+      expectedDigests.add(
           new Expected(
-              each.hasher(),
+              candidate.hasher(),
               value -> {
                 checksum = Optional.of(Base64.getEncoder().encodeToString(value));
                 return checksum.equals(
-                    source instanceof AwsChunkedInput chunks && follows ? chunks.trailer() : sent);
+                    source instanceof AwsChunkedInput chunks && inTrailer
+                        ? chunks.trailer()
+                        : sent);
               },
               S3Error.BAD_DIGEST));
     }
@@ -166,12 +170,12 @@ public final class Payload extends BlockInput {
 
   /// Computes a checksum that the client does not send. Call it before the first read. It does
   /// nothing when there is a [#checksumAlgorithm] already.
-  public void computeChecksum(ChecksumAlgorithm wanted) {
+  public void computeChecksum(ChecksumAlgorithm algorithmToCompute) {
     if (algorithm.isEmpty()) {
-      algorithm = Optional.of(wanted);
-      expected.add(
+      algorithm = Optional.of(algorithmToCompute);
+      expectedDigests.add(
           new Expected(
-              wanted.hasher(),
+              algorithmToCompute.hasher(),
               value -> {
                 checksum = Optional.of(Base64.getEncoder().encodeToString(value));
                 return true;
@@ -192,12 +196,12 @@ public final class Payload extends BlockInput {
   }
 
   @Override
-  public int read(byte[] target, int offset, int most) throws IOException {
+  public int read(byte[] target, int offset, int maxBytes) throws IOException {
     try {
       if (failure != null) {
         throw failure;
       }
-      return ended ? -1 : most == 0 ? 0 : readVerified(open(), target, offset, most);
+      return ended ? -1 : maxBytes == 0 ? 0 : readVerified(open(), target, offset, maxBytes);
     } catch (S3Exception e) {
       failure = e;
       throw new IOException(e.getMessage(), e);
@@ -211,28 +215,29 @@ public final class Payload extends BlockInput {
     if (source == null) {
       source = opener.get();
       md5.ifPresent(sent ->
-          expected.add(
+          expectedDigests.add(
               new Expected(
                   Hasher.digest("MD5"), value -> Arrays.equals(value, sent), S3Error.BAD_DIGEST)));
     }
     return source;
   }
 
-  private int readVerified(InputStream in, byte[] target, int offset, int most) throws IOException {
-    int count = in.read(target, offset, most);
+  private int readVerified(InputStream in, byte[] target, int offset, int maxBytes)
+      throws IOException {
+    int count = in.read(target, offset, maxBytes);
     if (count > 0) {
       position += count;
-      for (Expected each : expected) {
-        each.hasher.update(target, offset, count);
+      for (Expected digest : expectedDigests) {
+        digest.hasher.update(target, offset, count);
       }
     }
     if (count < 0 || position >= length.orElse(Long.MAX_VALUE)) {
       if (position != length.orElse(position) || (count >= 0 && in.read() >= 0)) {
         throw S3Error.INCOMPLETE_BODY.exception();
       }
-      for (Expected each : expected) {
-        if (!each.matches.test(each.hasher.finish())) {
-          throw each.error.exception();
+      for (Expected digest : expectedDigests) {
+        if (!digest.matches.test(digest.hasher.finish())) {
+          throw digest.error.exception();
         }
       }
       ended = true;

@@ -16,14 +16,15 @@ import java.util.Set;
 /// Treats the query parameters of a presigned S3 URL as request headers. A presigned URL can carry
 /// headers such as `x-amz-acl` or `content-type` in its query string.
 public final class QueryHeaders {
-  private static final Set<String> CHECKS = Set.of("content-md5", "if-match", "if-none-match");
+  private static final Set<String> PRECONDITION_HEADERS =
+      Set.of("content-md5", "if-match", "if-none-match");
 
   private QueryHeaders() {}
 
   /// Returns whether a lowercase name is a standard HTTP header that a write may take from its
   /// query.
   public static boolean isStandard(String name) {
-    return S3Attributes.HEADERS.contains(name) || CHECKS.contains(name);
+    return S3Attributes.HEADERS.contains(name) || PRECONDITION_HEADERS.contains(name);
   }
 
   /// Returns the request with its header-like query parameters added to its headers. As in MinIO, a
@@ -38,10 +39,10 @@ public final class QueryHeaders {
         .parameters()
         .forEach((parameter, text) -> {
           String name = parameter.toLowerCase(Locale.ROOT);
-          boolean header =
+          boolean isHeader =
               name.startsWith("x-amz-")
                   || (!request.reads() && !text.isEmpty() && isStandard(name));
-          if (header && !ofSignature(request, parameter)) {
+          if (isHeader && !isSignatureParameter(request, parameter)) {
             add(headers, name, UriCoding.bytesOf(text));
           }
         });
@@ -53,7 +54,7 @@ public final class QueryHeaders {
     return request.with(headers);
   }
 
-  private static boolean ofSignature(S3Request request, String parameter) {
+  private static boolean isSignatureParameter(S3Request request, String parameter) {
     return Signatures.QUERY_PARAMETERS.contains(parameter)
         || (parameter.equals("Expires") && request.parameter(SignatureV2.ACCESS_KEY).isPresent());
   }

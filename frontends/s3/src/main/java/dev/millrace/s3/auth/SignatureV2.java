@@ -32,7 +32,8 @@ final class SignatureV2 {
       Pattern.compile(
           "partNumber|versionId|response-(cache-control|expires|content-(disposition|encoding|language|type))");
 
-  private static final Set<String> OWN = Set.of(ACCESS_KEY, "Expires", "Signature");
+  private static final Set<String> SIGNATURE_PARAMETERS =
+      Set.of(ACCESS_KEY, "Expires", "Signature");
 
   private SignatureV2() {}
 
@@ -45,8 +46,8 @@ final class SignatureV2 {
     }
     for (String name : request.parameters().keySet()) {
       if (request.key().isEmpty()
-          && !signed(name)
-          && !OWN.contains(name)
+          && !isSignedParameter(name)
+          && !SIGNATURE_PARAMETERS.contains(name)
           && !QueryHeaders.isStandard(name)
           && !name.startsWith("x-amz-")) {
         throw needsVersion4(name);
@@ -63,7 +64,7 @@ final class SignatureV2 {
   }
 
   /// Returns the time of a request that is signed in its header.
-  static long millis(S3Request request) {
+  static long requestTimeMillis(S3Request request) {
     String date = request.header("x-amz-date").or(() -> request.header("date")).orElse("");
     return 1000
         * HttpDate.parseSeconds(date.replaceFirst("(\\+0000|UTC)$", "GMT"))
@@ -108,12 +109,12 @@ final class SignatureV2 {
     request
         .parameters()
         .forEach((name, value) -> {
-          if (signed(name)) {
+          if (isSignedParameter(name)) {
             // Values are signed without encoding, so a value that contains `&versionId=1` would
             // have the same signature as a separate `versionId` parameter. Reject such values.
             if (Stream.of(value.split("&", -1))
                 .skip(1)
-                .anyMatch(it -> signed(it.split("=", 2)[0]))) {
+                .anyMatch(it -> isSignedParameter(it.split("=", 2)[0]))) {
               throw needsVersion4(name);
             }
             pairs.put(name, value.isEmpty() ? name : name + "=" + UriCoding.bytesOf(value));
@@ -122,7 +123,7 @@ final class SignatureV2 {
     return pairs.isEmpty() ? "" : "?" + String.join("&", pairs.values());
   }
 
-  private static boolean signed(String parameter) {
+  private static boolean isSignedParameter(String parameter) {
     return SIGNED.matcher(parameter).matches()
         || (Subresources.contains(parameter) && !parameter.equals("list-type"));
   }

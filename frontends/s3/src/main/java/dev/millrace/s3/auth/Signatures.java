@@ -36,7 +36,7 @@ public final class Signatures {
 
   /// The hash of an empty body. When uploading a file, curl before 8.0 signs this hash and sends no
   /// hash header. The body then counts as unsigned.
-  private static final String HASH_OF_NOTHING = SigningKey.sha256("");
+  private static final String EMPTY_BODY_HASH = SigningKey.sha256("");
 
   private static final Duration MAX_SKEW = Duration.ofMinutes(15);
   private static final Duration LONGEST_LIFETIME = Duration.ofDays(7);
@@ -82,31 +82,31 @@ public final class Signatures {
   /// @param address the client's address
   public Signer verify(S3Request request, String address) {
     Optional<String> header = request.header("authorization");
-    boolean query = !Collections.disjoint(QUERY_PARAMETERS, request.parameters().keySet());
-    Optional<String> oldKey = request.parameter(SignatureV2.ACCESS_KEY);
-    if (oldKey.isPresent() && header.isEmpty()) {
-      S3Access.Key key = access.key(oldKey.get(), address);
+    boolean signedInQuery = !Collections.disjoint(QUERY_PARAMETERS, request.parameters().keySet());
+    Optional<String> v2AccessKey = request.parameter(SignatureV2.ACCESS_KEY);
+    if (v2AccessKey.isPresent() && header.isEmpty()) {
+      S3Access.Key key = access.key(v2AccessKey.get(), address);
       SignatureV2.verifyUrl(request, key.secret(), clock.currentMillis());
       return new Signer(key, Signer.Kind.QUERY, Optional.empty(), List.of());
     }
-    if (header.isPresent() && query) {
+    if (header.isPresent() && signedInQuery) {
       throw S3Error.INVALID_ARGUMENT.exception(
           "Sign in the Authorization header or in the query, not in both");
     }
-    if (header.isEmpty() && !query) {
+    if (header.isEmpty() && !signedInQuery) {
       return Signer.anonymous(address);
     }
     if (header.orElse("").startsWith(SignatureV2.SCHEME)) {
       return verifyV2(request, header.orElseThrow(), address);
     }
     UnverifiedSignature unverified =
-        query
-            ? inQuery(request)
-            : inHeader(
+        signedInQuery
+            ? parseQuerySignature(request)
+            : parseHeaderSignature(
                 request,
                 header.orElseThrow(),
                 Credential.S3,
-                request.header(CONTENT_SHA256).orElse(HASH_OF_NOTHING));
+                request.header(CONTENT_SHA256).orElse(EMPTY_BODY_HASH));
     return verify(request, unverified, address);
   }
 
@@ -115,7 +115,7 @@ public final class Signatures {
     if (colon < 0) {
       throw S3Error.AUTHORIZATION_HEADER_MALFORMED.exception();
     }
-    requireRecent(SignatureV2.millis(request));
+    requireRecent(SignatureV2.requestTimeMillis(request));
     S3Access.Key key = access.key(header.substring(SignatureV2.SCHEME.length(), colon), address);
     SignatureV2.verifyHeader(request, key.secret(), header.substring(colon + 1));
     return new Signer(key, Signer.Kind.HEADER, Optional.empty(), List.of());
@@ -134,7 +134,7 @@ public final class Signatures {
     Signer signer =
         verify(
             request,
-            inHeader(request, request.header("authorization").orElse(""), "sts", hash),
+            parseHeaderSignature(request, request.header("authorization").orElse(""), "sts", hash),
             address);
     var _ = signer.requireSigned(request, _ -> false);
     return signer;
@@ -149,7 +149,7 @@ public final class Signatures {
       String digest =
           SigningKey.sha256(
               CanonicalRequest.of(request, path, unverified.signedHeaders, unverified.payloadHash));
-      if (signing.signed(
+      if (signing.verify(
           String.join("\n", SigningKey.ALGORITHM, unverified.time, scope, digest),
           unverified.signature)) {
         return new Signer(
@@ -160,7 +160,7 @@ public final class Signatures {
       }
     }
     if (!request.reads()
-        && unverified.payloadHash.equals(HASH_OF_NOTHING)
+        && unverified.payloadHash.equals(EMPTY_BODY_HASH)
         && request.header(CONTENT_SHA256).isEmpty()) {
       throw S3Error.SIGNATURE_DOES_NOT_MATCH.exception(
           "The signature does not match: check the secret key, and send " + CONTENT_SHA256);
@@ -199,7 +199,7 @@ public final class Signatures {
             Credential.S3,
             S3Error.INVALID_ARGUMENT);
     S3Access.Key key = access.key(credential.accessKey(), address);
-    if (!signingKey(credential, key).signed(policy, field.apply("x-amz-signature"))) {
+    if (!signingKey(credential, key).verify(policy, field.apply("x-amz-signature"))) {
       throw S3Error.SIGNATURE_DOES_NOT_MATCH.exception();
     }
     return new Signer(key, Signer.Kind.FORM, Optional.empty(), List.of());
@@ -214,7 +214,7 @@ public final class Signatures {
         _ -> new SigningKey(key.secret(), credential.scope()));
   }
 
-  private UnverifiedSignature inHeader(
+  private UnverifiedSignature parseHeaderSignature(
       S3Request request, String header, String service, String payloadHash) {
     if (!header.startsWith(SigningKey.ALGORITHM + " ")) {
       throw header.isEmpty() ? S3Error.ACCESS_DENIED.exception() : unsupported();
@@ -255,7 +255,7 @@ public final class Signatures {
         field.apply("Signature"));
   }
 
-  private UnverifiedSignature inQuery(S3Request request) {
+  private UnverifiedSignature parseQuerySignature(S3Request request) {
     S3Error malformed = S3Error.AUTHORIZATION_QUERY_PARAMETERS_ERROR;
     Function<String, String> field =
         name ->
@@ -267,15 +267,16 @@ public final class Signatures {
     long ageMillis =
         clock.currentMillis()
             - millis(time).orElseThrow(() -> malformed.exception("X-Amz-Date is not a time"));
-    String life = field.apply("X-Amz-Expires");
-    if (!life.matches("\\d{1,9}") || Long.parseLong(life) > LONGEST_LIFETIME.toSeconds()) {
+    String lifetimeSeconds = field.apply("X-Amz-Expires");
+    if (!lifetimeSeconds.matches("\\d{1,9}")
+        || Long.parseLong(lifetimeSeconds) > LONGEST_LIFETIME.toSeconds()) {
       throw malformed.exception(
           "X-Amz-Expires must be 0 to " + LONGEST_LIFETIME.toSeconds() + " seconds");
     }
     if (ageMillis < -MAX_SKEW.toMillis()) {
       throw S3Error.ACCESS_DENIED.exception("Request is not valid yet");
     }
-    if (ageMillis >= Long.parseLong(life) * 1000) {
+    if (ageMillis >= Long.parseLong(lifetimeSeconds) * 1000) {
       throw S3Error.ACCESS_DENIED.exception("Request has expired");
     }
     String signedHeaders = field.apply("X-Amz-SignedHeaders");

@@ -37,15 +37,18 @@ public final class Signer {
 
   private final S3Access.Key key;
   private final Kind kind;
-  private final Optional<ChunkSignatures> chunks;
+  private final Optional<ChunkSignatures> chunkSignatures;
   private final List<String> unsignedHeaders;
 
   Signer(
-      S3Access.Key key, Kind kind, Optional<ChunkSignatures> chunks, List<String> unsignedHeaders) {
+      S3Access.Key key,
+      Kind kind,
+      Optional<ChunkSignatures> chunkSignatures,
+      List<String> unsignedHeaders) {
     this.unsignedHeaders = unsignedHeaders;
     this.key = key;
     this.kind = kind;
-    this.chunks = chunks;
+    this.chunkSignatures = chunkSignatures;
   }
 
   static Signer anonymous(String address) {
@@ -65,11 +68,11 @@ public final class Signer {
   /// Looks up the caller again, with the permissions that its access key has now. Fails if the key
   /// has since been replaced by one with the same id and a different secret.
   public Caller present(S3Access access) {
-    S3Access.Key present = access.key(caller().credential(), caller().address());
-    if (!present.secret().equals(key.secret())) {
+    S3Access.Key currentKey = access.key(caller().credential(), caller().address());
+    if (!currentKey.secret().equals(key.secret())) {
       throw S3Error.INVALID_ACCESS_KEY_ID.exception();
     }
-    return present.caller();
+    return currentKey.caller();
   }
 
   /// Rejects a request whose session token differs from its access key's. If the key has no session
@@ -107,6 +110,6 @@ public final class Signer {
   }
 
   Optional<ChunkSignatures> chunks() {
-    return chunks;
+    return chunkSignatures;
   }
 }

@@ -32,7 +32,7 @@ public final class CallAccess {
   }
 
   /// Makes the caller the owner of the bucket that this request created.
-  public void own(Bucket bucket, Acl acl) {
+  public void assignOwner(Bucket bucket, Acl acl) {
     if (call.permittedAction() != S3Action.CREATE_BUCKET || !bucket.name().equals(call.bucket())) {
       throw S3Error.ACCESS_DENIED.exception();
     }
@@ -40,7 +40,7 @@ public final class CallAccess {
   }
 
   /// Whether the caller is an owner of the request's bucket, or an administrator.
-  public boolean owns() {
+  public boolean callerOwnsBucket() {
     return access.owns(call.caller(), call.bucket());
   }
 
@@ -137,7 +137,7 @@ public final class CallAccess {
   }
 
   /// Checks a policy for the request's bucket, as [S3Access#policy] does.
-  public BucketAccess.Policy policy(String json) {
+  public BucketAccess.Policy parsePolicy(String json) {
     return access.policy(call.bucket(), json);
   }
 
@@ -148,7 +148,7 @@ public final class CallAccess {
   }
 
   /// Clears the cached bucket information after a bucket has been removed.
-  public void changed() {
+  public void invalidateBucketCache() {
     access.changed();
   }
 }

@@ -63,9 +63,9 @@ public final class S3Call {
   private Caller caller;
 
   /// The request as policy conditions see it.
-  private S3Request judged;
+  private S3Request requestForConditions;
 
-  private @Nullable Millrace permitted;
+  private @Nullable Millrace permittedStore;
   private Optional<S3Action> action = Optional.empty();
   private Optional<Function<Map<String, String>, Response>> ownResponse = Optional.empty();
 
@@ -83,7 +83,7 @@ public final class S3Call {
     this.request = request;
     this.signer = signer;
     this.caller = signer.caller();
-    this.judged = request;
+    this.requestForConditions = request;
     this.body = body;
     this.access = access;
     this.responseHeaders = responseHeaders;
@@ -148,43 +148,43 @@ public final class S3Call {
 
   /// The body as XML with this root element.
   public XmlElement xml(String root) {
-    boolean known = caller.signedIn() || action.isPresent();
-    return XmlElement.parse(bytes(known ? XML_BYTES : ANONYMOUS_XML_BYTES), root);
+    boolean allowLargeBody = caller.signedIn() || action.isPresent();
+    return XmlElement.parse(bytes(allowLargeBody ? XML_BYTES : ANONYMOUS_XML_BYTES), root);
   }
 
   /// Reads the whole body, and then checks the permissions again. See [Payload#bytes].
   public byte[] bytes(int limitBytes) {
     byte[] bytes = body.bytes(limitBytes);
-    confirm();
+    recheckPermissions();
     return bytes;
   }
 
   /// Overrides a header's value for policy conditions, for cases where the effective value comes
   /// from somewhere else.
   public void overrideConditionHeader(String header, Optional<String> value) {
-    Map<String, String> headers = new HashMap<>(judged.headers());
+    Map<String, String> headers = new HashMap<>(requestForConditions.headers());
     headers.compute(header, (_, _) -> value.orElse(null));
-    judged = judged.with(headers);
+    requestForConditions = requestForConditions.with(headers);
   }
 
   /// Checks the permissions again, as the access key has them now. A client could otherwise delay
   /// its body until its key has been revoked, or until another user has a bucket with this name.
-  public void confirm() {
+  public void recheckPermissions() {
     if (caller.signedIn()) {
       caller = signer.present(access);
     }
-    action.ifPresent(this::begin);
+    action.ifPresent(this::permitMainAction);
   }
 
   /// Checks the permissions again and discards the earlier permits, which would otherwise
   /// accumulate during a long-lived request.
-  public void confirmAlone() {
-    permitted = null;
-    confirm();
+  public void resetAndRecheckPermissions() {
+    permittedStore = null;
+    recheckPermissions();
   }
 
   /// Asks the guard for the action of the operation, before its handler runs.
-  public void begin(S3Action action) {
+  public void permitMainAction(S3Action action) {
     if (action.need().onObject()) {
       permit(action, bucket(), key().value(), parameter("versionId"));
     } else {
@@ -202,10 +202,10 @@ public final class S3Call {
   /// Returns a view of the store that allows exactly what the guard has permitted for this request
   /// so far. Later permits don't extend the returned view.
   public Millrace millrace() {
-    if (permitted == null) {
+    if (permittedStore == null) {
       throw S3Error.ACCESS_DENIED.exception();
     }
-    return permitted;
+    return permittedStore;
   }
 
   public Files files() {
@@ -223,26 +223,26 @@ public final class S3Call {
 
   /// Like [#permit] for the request's bucket, but returns false instead of failing. Use it for
   /// optional actions.
-  public boolean may(S3Action action, String key, Optional<String> version) {
+  public boolean tryPermit(S3Action action, String key, Optional<String> version) {
     return Failures.tolerating(
         ErrorCode.ACCESS_DENIED, () -> permit(action, bucket(), key, version));
   }
 
   /// Checks the permissions again for the version that was actually read. Since the first check,
   /// the key may have received a version with a different ACL or tags.
-  public void confirm(ObjectDetails found) {
+  public void recheckPermissions(ObjectDetails found) {
     permit(
         action.orElseThrow(), bucket(), key().value(), parameter("versionId"), Optional.of(found));
   }
 
   /// Checks the permissions again for the version that was read as the source of a copy.
-  public void confirm(CopySource source, ObjectDetails found) {
+  public void recheckPermissions(CopySource source, ObjectDetails found) {
     permit(
         S3Action.GET_OBJECT, source.bucket, source.key.value(), source.version, Optional.of(found));
   }
 
   ConditionKeys conditionKeys(S3Action action, Optional<String> version) {
-    return new ConditionKeys(exchange, judged, signer, action, version);
+    return new ConditionKeys(exchange, requestForConditions, signer, action, version);
   }
 
   private void permit(
@@ -260,10 +260,10 @@ public final class S3Call {
             version.map(S3Call::versionId),
             context::values,
             found);
-    permitted =
-        permitted == null
+    permittedStore =
+        permittedStore == null
             ? access.permit(caller, attempt)
-            : access.permit(caller, attempt, permitted);
+            : access.permit(caller, attempt, permittedStore);
   }
 
   /// Returns the object in `x-amz-copy-source`, after checking that the caller may read it.

@@ -45,10 +45,10 @@ public final class EventStream {
       List<BucketEvents.Message> messages = watch.poll();
       // Check the permissions after reading the events, so that no event that follows a revocation
       // is shown.
-      call.confirmAlone();
-      Predicate<String> listed = call.access().listedKeys();
+      call.resetAndRecheckPermissions();
+      Predicate<String> mayListKey = call.access().listedKeys();
       for (BucketEvents.Message message : messages) {
-        if (listed.test(message.key())) {
+        if (mayListKey.test(message.key())) {
           body.write(message.json().toArray());
           body.write('\n');
         }

@@ -55,7 +55,7 @@ public final class Notifications {
       throw S3Exception.notImplemented("EventBridge");
     }
     List<XmlElement> entries =
-        root.only("QueueConfiguration", "TopicConfiguration", "CloudFunctionConfiguration")
+        root.allowOnly("QueueConfiguration", "TopicConfiguration", "CloudFunctionConfiguration")
             .children();
     if (entries.size() > MAX_ENTRIES) {
       throw S3Error.INVALID_ARGUMENT.exception(
@@ -67,13 +67,13 @@ public final class Notifications {
 
   private static BucketEvents.Notification read(XmlElement entry) {
     String element = entry.name().replace(ENTRY_SUFFIX, "");
-    entry.only("Id", element, "Event", "Filter");
+    entry.allowOnly("Id", element, "Event", "Filter");
     Map<String, String> rules = new HashMap<>();
     for (XmlElement rule :
         entry
             .optional("Filter")
-            .flatMap(it -> it.only("S3Key").optional("S3Key"))
-            .map(it -> it.only("FilterRule").children())
+            .flatMap(it -> it.allowOnly("S3Key").optional("S3Key"))
+            .map(it -> it.allowOnly("FilterRule").children())
             .orElse(List.of())) {
       String name = rule.required("Name").text().strip().toLowerCase(Locale.ROOT);
       if (!name.matches("prefix|suffix")

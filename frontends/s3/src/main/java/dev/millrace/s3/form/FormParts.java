@@ -77,9 +77,9 @@ final class FormParts extends BlockInput {
   @Override
   public int read(byte[] target, int offset, int length) throws IOException {
     fill(delimiter.length);
-    int most = Math.min(length, end - start - delimiter.length + 1);
+    int maxCount = Math.min(length, end - start - delimiter.length + 1);
     int count = 0;
-    while (count < most && !delimiterAt(start + count)) {
+    while (count < maxCount && !delimiterAt(start + count)) {
       count++;
     }
     System.arraycopy(buffer, start, target, offset, count);
@@ -92,8 +92,8 @@ final class FormParts extends BlockInput {
         && Arrays.equals(buffer, at, at + delimiter.length, delimiter, 0, delimiter.length);
   }
 
-  private void fill(int leastBytes) throws IOException {
-    while (end - start < leastBytes) {
+  private void fill(int minBytes) throws IOException {
+    while (end - start < minBytes) {
       System.arraycopy(buffer, start, buffer, 0, end - start);
       end -= start;
       start = 0;

@@ -24,7 +24,7 @@ record FormPolicy(long leastBytes, long mostBytes) {
   static final FormPolicy NONE = new FormPolicy(0, Long.MAX_VALUE);
 
   /// The fields that need no condition in the policy. Every other field needs one.
-  private static final Pattern FREE =
+  private static final Pattern EXEMPT_FIELDS =
       Pattern.compile(
           "policy|signature|awsaccesskeyid|x-amz-signature|x-ignore-.*|x-amz-checksum-.*");
 
@@ -43,7 +43,7 @@ record FormPolicy(long leastBytes, long mostBytes) {
     if (!policy.path("conditions").isArray()) {
       throw invalid("It has no list of conditions");
     }
-    Set<String> covered = new HashSet<>();
+    Set<String> fieldsWithConditions = new HashSet<>();
     FormPolicy sizes = NONE;
     for (JsonNode condition : policy.path("conditions")) {
       String operator = condition.path(0).asText().toLowerCase(Locale.ROOT);
@@ -52,8 +52,9 @@ record FormPolicy(long leastBytes, long mostBytes) {
       if (condition.isObject() && !condition.isEmpty()) {
         condition
             .properties()
-            .forEach(
-                it -> covered.add(require(fields, it.getKey(), it.getValue().asText()::equals)));
+            .forEach(it ->
+                fieldsWithConditions.add(
+                    requireFieldMatches(fields, it.getKey(), it.getValue().asText()::equals)));
       } else if (condition.size() == 3
           && operator.equals("content-length-range")
           && first.asLong(-1) >= 0
@@ -65,8 +66,8 @@ record FormPolicy(long leastBytes, long mostBytes) {
       } else if (condition.size() == 3
           && first.asText().startsWith("$")
           && operator.matches("eq|starts-with")) {
-        covered.add(
-            require(
+        fieldsWithConditions.add(
+            requireFieldMatches(
                 fields,
                 first.asText().substring(1),
                 value ->
@@ -81,14 +82,14 @@ record FormPolicy(long leastBytes, long mostBytes) {
       throw refused("Policy expired");
     }
     for (String name : fields.keySet()) {
-      if (!covered.contains(name) && !FREE.matcher(name).matches()) {
+      if (!fieldsWithConditions.contains(name) && !EXEMPT_FIELDS.matcher(name).matches()) {
         throw refused("Extra input fields: " + Text.printable(name));
       }
     }
     return sizes;
   }
 
-  private static String require(
+  private static String requireFieldMatches(
       Map<String, String> fields, String field, Predicate<String> condition) {
     String name = field.toLowerCase(Locale.ROOT);
     if (!condition.test(fields.getOrDefault(name, ""))) {

@@ -85,8 +85,8 @@ public final class FormUpload {
 
   private static Map<String, String> fields(FormParts parts) throws IOException {
     Map<String, String> fields = new HashMap<>();
-    int left = FIELDS_BYTES;
-    while (left >= 0) {
+    int remainingBytes = FIELDS_BYTES;
+    while (remainingBytes >= 0) {
       FormParts.Head head =
           parts
               .next()
@@ -99,8 +99,8 @@ public final class FormUpload {
         fields.computeIfPresent("key", (_, key) -> key.replace("${filename}", head.fileName()));
         return fields;
       }
-      byte[] value = parts.readNBytes(left + 1);
-      left -= value.length + head.name().length() + 1;
+      byte[] value = parts.readNBytes(remainingBytes + 1);
+      remainingBytes -= value.length + head.name().length() + 1;
       if (fields.put(head.name(), new String(value, UTF_8)) != null) {
         throw S3Error.INVALID_ARGUMENT.exception(
             "The form has the field '" + Text.printable(head.name()) + "' twice");

@@ -27,23 +27,23 @@ public final class Buckets {
   public static void list(S3Call call) {
     String prefix = call.parameter("prefix").orElse("");
     String after = call.parameter("continuation-token").orElse("");
-    List<Bucket> rest =
+    List<Bucket> remainingBuckets =
         call.access().buckets().stream()
             .filter(bucket ->
                 bucket.name().value().startsWith(prefix)
                     && bucket.name().value().compareTo(after) > 0)
             .toList();
-    long most =
+    long maxBuckets =
         call.parameter("max-buckets")
             .map(text -> Math.max(1, Parameters.number("max-buckets", text)))
             .orElse(Long.MAX_VALUE);
-    List<Bucket> page = rest.stream().limit(most).toList();
+    List<Bucket> page = remainingBuckets.stream().limit(maxBuckets).toList();
     var xml = new XmlWriter("ListAllMyBucketsResult").add("Prefix", call.parameter("prefix"));
     xml.open("Owner")
         .add("ID", call.caller().name())
         .add("DisplayName", call.caller().name())
         .close();
-    if (page.size() < rest.size()) {
+    if (page.size() < remainingBuckets.size()) {
       xml.add("ContinuationToken", page.getLast().name().value());
     }
     xml.open("Buckets");
@@ -66,24 +66,24 @@ public final class Buckets {
     XmlElement configuration = configuration(call);
     List<BucketRules.Tag> tags = Tags.ofNewBucket(call, configuration);
     Acl acl = Acls.ofNewBucket(call);
-    boolean lock =
+    boolean objectLockRequested =
         call.header("x-amz-bucket-object-lock-enabled").orElse("").equalsIgnoreCase("true");
     try {
       call.access()
-          .own(
+          .assignOwner(
               call.files()
                   .objects()
                   .createBucket(
                       call.bucket(),
-                      lock
+                      objectLockRequested
                           ? BucketSettings.VERSIONED.locking(Optional.empty())
                           : BucketSettings.UNVERSIONED),
               acl);
     } catch (MillraceException e) {
-      if (e.code() != ErrorCode.BUCKET_EXISTS || !call.access().owns()) {
+      if (e.code() != ErrorCode.BUCKET_EXISTS || !call.access().callerOwnsBucket()) {
         throw e;
       }
-      if (lock || !tags.isEmpty()) {
+      if (objectLockRequested || !tags.isEmpty()) {
         throw S3Error.BUCKET_ALREADY_OWNED_BY_YOU.exception();
       }
       if (acl.grantsToOthers() || call.access().rules().acl().grantsToOthers()) {
@@ -127,7 +127,7 @@ public final class Buckets {
       }
       throw e;
     }
-    call.access().changed();
+    call.access().invalidateBucketCache();
     call.respond(204);
   }
 
@@ -144,8 +144,8 @@ public final class Buckets {
   public static void putVersioning(S3Call call) {
     XmlElement xml =
         call.xml("VersioningConfiguration")
-            .withoutFeatures("ExcludedPrefixes", "ExcludeFolders")
-            .only("Status", "MfaDelete", "MFADelete");
+            .rejectUnsupported("ExcludedPrefixes", "ExcludeFolders")
+            .allowOnly("Status", "MfaDelete", "MFADelete");
     if (xml.children().stream()
         .anyMatch(it -> !it.name().equals("Status") && it.text().equals("Enabled"))) {
       throw S3Error.NOT_IMPLEMENTED.exception("MFA delete is not implemented");

@@ -73,9 +73,9 @@ final class Checksums {
   /// Validates a checksum type, and returns a placeholder checksum that records only the algorithm
   /// and type. Its value is `-` for a composite checksum, and empty otherwise. `CRC64NVME` must be
   /// full-object, the other CRCs can be either, and all other algorithms must be composite.
-  static Checksum kind(ChecksumAlgorithm algorithm, Optional<String> asked) {
+  static Checksum kind(ChecksumAlgorithm algorithm, Optional<String> requestedType) {
     boolean onlyFull = algorithm == ChecksumAlgorithm.CRC64NVME;
-    String type = asked.orElse(onlyFull ? FULL : COMPOSITE);
+    String type = requestedType.orElse(onlyFull ? FULL : COMPOSITE);
     if (type.equals(FULL)
         ? !POLYNOMIALS.containsKey(algorithm)
         : onlyFull || !type.equals(COMPOSITE)) {
@@ -148,7 +148,7 @@ final class Checksums {
   static ObjectStore.Body body(
       InputStream bytes, long lengthBytes, Optional<ChecksumAlgorithm> algorithm) {
     Optional<Hasher> hasher = algorithm.map(ChecksumAlgorithm::hasher);
-    InputStream watched =
+    InputStream hashingStream =
         new BlockInput() {
           @Override
           public int read(byte[] target, int offset, int length) throws IOException {
@@ -158,7 +158,7 @@ final class Checksums {
           }
         };
     return new ObjectStore.Body(
-        watched,
+        hashingStream,
         Optional.of(lengthBytes),
         Optional.empty(),
         () ->

@@ -25,8 +25,8 @@ final class Conditions {
       NewObjects.permit(call, S3Action.GET_OBJECT);
     }
     return new ObjectCondition(
-        call.header("if-match").map(Conditions::single),
-        call.header("if-none-match").map(Conditions::single),
+        call.header("if-match").map(Conditions::requireSingleEtag),
+        call.header("if-none-match").map(Conditions::requireSingleEtag),
         Optional.empty(),
         Optional.empty());
   }
@@ -42,16 +42,17 @@ final class Conditions {
     }
     NewObjects.permit(call, S3Action.GET_OBJECT);
     Optional<ObjectInfo> current = Versions.ifStored(call.files().objects(), Versions.ref(call));
-    Predicate<String> stored = tags -> current.filter(it -> names(tags, it)).isPresent();
-    if (!match.stream().allMatch(stored) || noneMatch.filter(stored).isPresent()) {
+    Predicate<String> matchesCurrent =
+        tags -> current.filter(it -> matchesEtag(tags, it)).isPresent();
+    if (!match.stream().allMatch(matchesCurrent) || noneMatch.filter(matchesCurrent).isPresent()) {
       throw S3Error.PRECONDITION_FAILED.exception();
     }
   }
 
   static ObjectCondition ofDelete(S3Call call) {
     return new ObjectCondition(
-        call.header("if-match").map(Conditions::single),
-        call.header("if-none-match").map(Conditions::single),
+        call.header("if-match").map(Conditions::requireSingleEtag),
+        call.header("if-none-match").map(Conditions::requireSingleEtag),
         call.header("x-amz-if-match-size")
             .map(text -> Parameters.number("x-amz-if-match-size", text)),
         call.header("x-amz-if-match-last-modified-time").map(Conditions::seconds));
@@ -68,7 +69,7 @@ final class Conditions {
   /// Reads the condition of one `Object` of DeleteObjects.
   static ObjectCondition of(XmlElement object) {
     return new ObjectCondition(
-        object.text("ETag").map(Conditions::single),
+        object.text("ETag").map(Conditions::requireSingleEtag),
         Optional.empty(),
         object.optional("Size").map(XmlElement::number),
         object.text("LastModifiedTime").map(Conditions::seconds));
@@ -79,7 +80,7 @@ final class Conditions {
         .orElseGet(() -> IsoTime.millis(time, S3Error.INVALID_ARGUMENT) / 1000);
   }
 
-  private static String single(String etag) {
+  private static String requireSingleEtag(String etag) {
     if (etag.contains(",") || etag.startsWith("W/")) {
       throw S3Error.NOT_IMPLEMENTED.exception(
           "A conditional write requires exactly one strong ETag");
@@ -91,22 +92,22 @@ final class Conditions {
   ///
   /// @param prefix the prefix of the condition headers' names
   /// @return false if the client already has this version
-  static boolean wanted(S3Call call, String prefix, ObjectInfo version) {
+  static boolean checkReadConditions(S3Call call, String prefix, ObjectInfo version) {
     boolean failed =
         call.header(prefix + "if-match")
-            .map(tags -> !names(tags, version))
+            .map(tags -> !matchesEtag(tags, version))
             .or(() -> modifiedAfter(call.header(prefix + "if-unmodified-since"), version))
             .orElse(false);
     if (failed) {
       throw S3Error.PRECONDITION_FAILED.exception();
     }
     return call.header(prefix + "if-none-match")
-        .map(tags -> !names(tags.replace("W/", ""), version))
+        .map(tags -> !matchesEtag(tags.replace("W/", ""), version))
         .or(() -> modifiedAfter(call.header(prefix + "if-modified-since"), version))
         .orElse(true);
   }
 
-  private static boolean names(String tags, ObjectInfo version) {
+  private static boolean matchesEtag(String tags, ObjectInfo version) {
     return Stream.of(tags.split(",", -1))
         .map(Versions::unquoted)
         .anyMatch(tag -> tag.equals(ObjectCondition.ANY) || tag.equals(version.etag()));

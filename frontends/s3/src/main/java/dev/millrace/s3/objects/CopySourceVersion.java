@@ -30,10 +30,10 @@ record CopySourceVersion(ObjectStore.Found found, ObjectInfo info, Optional<Byte
           ? S3Error.INVALID_REQUEST.exception("The source of a copy can't be a delete marker")
           : S3Error.NO_SUCH_KEY.exception();
     }
-    call.confirm(named, info.details());
+    call.recheckPermissions(named, info.details());
     Optional<Bytes> key =
         Encryptions.keyFor(call, Encryptions.SOURCE_CUSTOMER, info.details().encryption());
-    if (!Conditions.wanted(call, "x-amz-copy-source-", info)) {
+    if (!Conditions.checkReadConditions(call, "x-amz-copy-source-", info)) {
       throw S3Error.PRECONDITION_FAILED.exception();
     }
     if (!info.nullVersion()) {

@@ -25,31 +25,34 @@ public final class Deletes {
   private static final int MAX_KEYS = 1000;
 
   /// The number of deletes that run concurrently, so that the catalog can commit them in one batch.
-  private static final int AT_ONCE = 64;
+  private static final int CONCURRENT_DELETES = 64;
 
   private Deletes() {}
 
-  public static void one(S3Call call) {
+  public static void deleteObject(S3Call call) {
     if (call.request().flag(FORCE) && !call.access().isPlainObject()) {
       throw S3Exception.notImplemented("A forced delete of a folder, or of all versions,");
     }
-    Optional<String> named = call.parameter("versionId");
+    Optional<String> requestedVersionId = call.parameter("versionId");
     ObjectCondition condition = Conditions.ofDelete(call);
-    Conditions.permitDelete(call, call.key().value(), named, condition);
+    Conditions.permitDelete(call, call.key().value(), requestedVersionId, condition);
     boolean bypass = Locks.bypasses(call, call.key().value());
     ObjectStore.Deleted deleted =
         call.files().objects().delete(Versions.ref(call), condition, bypass);
-    Optional<String> marker = marker(deleted, named);
+    Optional<String> marker = marker(deleted, requestedVersionId);
     marker.ifPresent(_ -> call.responseHeader("x-amz-delete-marker", "true"));
-    marker.or(() -> named).ifPresent(id -> call.responseHeader("x-amz-version-id", id));
+    marker
+        .or(() -> requestedVersionId)
+        .ifPresent(id -> call.responseHeader("x-amz-version-id", id));
     call.respond(204);
   }
 
   /// The id of the delete marker that was added or removed.
-  private static Optional<String> marker(ObjectStore.Deleted deleted, Optional<String> named) {
+  private static Optional<String> marker(
+      ObjectStore.Deleted deleted, Optional<String> requestedVersionId) {
     return switch (deleted.what()) {
       case NOTHING, VERSION_REMOVED -> Optional.empty();
-      case MARKER_REMOVED -> named;
+      case MARKER_REMOVED -> requestedVersionId;
       case MARKER_ADDED -> Optional.of(Versions.text(deleted.marker(), false));
       case NULL_MARKER_ADDED -> Optional.of(Versions.text(deleted.marker(), true));
     };
@@ -59,8 +62,8 @@ public final class Deletes {
   private record Outcome(Optional<String> marker, Optional<S3Exception> failure) {}
 
   /// Handles `DeleteObjects`. Permissions are checked separately for each key.
-  public static void many(S3Call call) {
-    XmlElement request = call.xml("Delete").only("Object", "Quiet");
+  public static void deleteObjects(S3Call call) {
+    XmlElement request = call.xml("Delete").allowOnly("Object", "Quiet");
     List<XmlElement> objects = request.all("Object");
     if (objects.isEmpty() || objects.size() > MAX_KEYS) {
       throw S3Error.MALFORMED_XML.exception("Delete needs 1 to " + MAX_KEYS + " objects");
@@ -68,7 +71,7 @@ public final class Deletes {
     boolean quiet = request.optional("Quiet").map(XmlElement::flag).orElse(false);
     List<Supplier<Outcome>> steps = objects.stream().map(object -> prepare(call, object)).toList();
     List<Outcome> outcomes =
-        steps.stream().gather(Gatherers.mapConcurrent(AT_ONCE, Supplier::get)).toList();
+        steps.stream().gather(Gatherers.mapConcurrent(CONCURRENT_DELETES, Supplier::get)).toList();
     var xml = new XmlWriter("DeleteResult");
     for (int i = 0; i < objects.size(); i++) {
       Outcome outcome = outcomes.get(i);
@@ -97,7 +100,10 @@ public final class Deletes {
   /// call happens here, because the call isn't thread-safe.
   private static Supplier<Outcome> prepare(S3Call call, XmlElement object) {
     String name =
-        object.only("Key", "VersionId", "ETag", "Size", "LastModifiedTime").required("Key").text();
+        object
+            .allowOnly("Key", "VersionId", "ETag", "Size", "LastModifiedTime")
+            .required("Key")
+            .text();
     Optional<String> version = version(object);
     ObjectCondition condition = Conditions.of(object);
     call.overrideConditionHeader("if-match", object.text("ETag"));

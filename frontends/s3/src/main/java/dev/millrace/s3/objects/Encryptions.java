@@ -39,10 +39,10 @@ public final class Encryptions {
     }
     return algorithm.isEmpty() && call.header(KEY_NAME).isEmpty()
         ? Encryption.NONE
-        : named(algorithm.orElse(""), call.header(KEY_NAME));
+        : parseEncryption(algorithm.orElse(""), call.header(KEY_NAME));
   }
 
-  private static Encryption named(String algorithm, Optional<String> keyName) {
+  private static Encryption parseEncryption(String algorithm, Optional<String> keyName) {
     if (algorithm.equals(KMS) && NAME.matcher(keyName.orElse("")).matches()) {
       return new Encryption(Encryption.Kind.NAMED, keyName.orElse(""));
     }
@@ -129,11 +129,11 @@ public final class Encryptions {
     XmlElement rule =
         call.xml("ServerSideEncryptionConfiguration")
             .required("Rule")
-            .only("ApplyServerSideEncryptionByDefault", "BucketKeyEnabled");
+            .allowOnly("ApplyServerSideEncryptionByDefault", "BucketKeyEnabled");
     XmlElement chosen = rule.required("ApplyServerSideEncryptionByDefault");
     set(
         call,
-        named(
+        parseEncryption(
             chosen.required("SSEAlgorithm").text(),
             chosen.text("KMSMasterKeyID").filter(name -> !name.isEmpty())));
     call.respond(200);

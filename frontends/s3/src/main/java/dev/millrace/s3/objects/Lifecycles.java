@@ -85,28 +85,28 @@ public final class Lifecycles {
       xml.add("Prefix", filter.prefix());
       return;
     }
-    boolean several =
+    boolean hasSeveralConditions =
         Stream.of(filter.prefix(), filter.largerThan(), filter.smallerThan())
                     .filter(Optional::isPresent)
                     .count()
                 + filter.tags().size()
             > 1;
     xml.open("Filter");
-    if (several) {
+    if (hasSeveralConditions) {
       xml.open("And");
     }
     Tags.write(xml.add("Prefix", filter.prefix()), filter.tags());
     xml.add("ObjectSizeGreaterThan", filter.largerThan())
         .add("ObjectSizeLessThan", filter.smallerThan())
         .close();
-    if (several) {
+    if (hasSeveralConditions) {
       xml.close();
     }
   }
 
   public static void put(S3Call call) {
     List<XmlElement> elements =
-        call.xml("LifecycleConfiguration").only("Rule", "ExpiryUpdatedAt").all("Rule");
+        call.xml("LifecycleConfiguration").allowOnly("Rule", "ExpiryUpdatedAt").all("Rule");
     if (elements.isEmpty() || elements.size() > MAX_RULES) {
       throw S3Error.MALFORMED_XML.exception("A configuration needs 1 to " + MAX_RULES + " rules");
     }

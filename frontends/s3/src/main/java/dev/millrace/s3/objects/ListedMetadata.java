@@ -29,7 +29,7 @@ final class ListedMetadata {
     String key = entry.key().value();
     Optional<String> version =
         entry.current() ? Optional.empty() : Optional.of(entry.version().toString());
-    if (!call.may(S3Action.GET_OBJECT, key, version)) {
+    if (!call.tryPermit(S3Action.GET_OBJECT, key, version)) {
       return;
     }
     var ref = new ObjectRef(call.bucket(), entry.key(), version.map(Versions::parse));
@@ -38,7 +38,7 @@ final class ListedMetadata {
         .ifPresent(info -> {
           addHeaders(info, xml);
           Map<String, String> tags = info.details().tags();
-          if (!tags.isEmpty() && call.may(S3Action.GET_OBJECT_TAGGING, key, version)) {
+          if (!tags.isEmpty() && call.tryPermit(S3Action.GET_OBJECT_TAGGING, key, version)) {
             xml.add("UserTags", Tags.asHeader(tags));
           }
         });

@@ -23,7 +23,7 @@ import java.util.Set;
 /// Lists the objects, versions and uploads of a bucket. Each instance serves one request.
 public final class Listings {
   /// The character that sorts after every other character in a key.
-  private static final String LAST = Character.toString(Character.MAX_CODE_POINT);
+  private static final String MAX_CHARACTER = Character.toString(Character.MAX_CODE_POINT);
 
   /// The ETag listed for a lost version, which is one that has no readable copy. It has the form of
   /// an MD5, so that clients compare it with their own checksum and see a difference.
@@ -32,31 +32,31 @@ public final class Listings {
   private final S3Call call;
   private final String prefix;
   private final String delimiter;
-  private final boolean encoded;
-  private final int most;
+  private final boolean urlEncodeKeys;
+  private final int pageSize;
   private final XmlWriter xml;
 
   private Listings(S3Call call, String root, String sizeParameter) {
     this.call = call;
     this.prefix = call.parameter("prefix").orElse("");
     this.delimiter = call.parameter("delimiter").orElse("");
-    this.encoded = call.parameter("encoding-type").isPresent();
+    this.urlEncodeKeys = call.parameter("encoding-type").isPresent();
     if (!call.parameter("encoding-type").orElse("url").equals("url")) {
       throw S3Error.INVALID_ARGUMENT.exception("encoding-type must be url");
     }
-    this.most = Parameters.pageSize(sizeParameter, call.parameter(sizeParameter));
+    this.pageSize = Parameters.pageSize(sizeParameter, call.parameter(sizeParameter));
     this.xml =
         new XmlWriter(root)
             .add("EncodingType", call.parameter("encoding-type"))
-            .add("Delimiter", given("delimiter").map(this::shown));
+            .add("Delimiter", nonEmptyParameter("delimiter").map(this::encodeKey));
   }
 
-  private Optional<String> given(String parameter) {
+  private Optional<String> nonEmptyParameter(String parameter) {
     return call.parameter(parameter).filter(value -> !value.isEmpty());
   }
 
-  private String shown(String key) {
-    return encoded ? UriCoding.encodePath(key) : key;
+  private String encodeKey(String key) {
+    return urlEncodeKeys ? UriCoding.encodePath(key) : key;
   }
 
   private ListPage page(boolean versions, Optional<String> key, Optional<VersionId> version) {
@@ -69,23 +69,23 @@ public final class Listings {
                     delimiter,
                     versions,
                     key.map(it -> new ListRequest.Cursor(it, version)),
-                    Math.max(1, most)));
-    ListPage shown = most == 0 ? new ListPage(List.of(), List.of(), Optional.empty()) : page;
+                    Math.max(1, pageSize)));
+    ListPage shown = pageSize == 0 ? new ListPage(List.of(), List.of(), Optional.empty()) : page;
     xml.add("Name", call.bucket().value())
-        .add("MaxKeys", most)
+        .add("MaxKeys", pageSize)
         .add("IsTruncated", shown.next().isPresent());
     return shown;
   }
 
   public static void objects(S3Call call) {
     var listing = new Listings(call, "ListBucketResult", "max-keys");
-    ListPage page = listing.page(false, listing.given("marker"), Optional.empty());
+    ListPage page = listing.page(false, listing.nonEmptyParameter("marker"), Optional.empty());
     // Clients don't decode the prefix in a version 1 listing, so AWS doesn't encode it.
     listing
         .xml
         .add("Prefix", listing.prefix)
-        .add("Marker", listing.shown(call.parameter("marker").orElse("")))
-        .add("NextMarker", page.next().map(next -> listing.shown(next.key())));
+        .add("Marker", listing.encodeKey(call.parameter("marker").orElse("")))
+        .add("NextMarker", page.next().map(next -> listing.encodeKey(next.key())));
     listing.respond(page, false, true);
   }
 
@@ -95,16 +95,16 @@ public final class Listings {
         listing.page(
             false,
             listing
-                .given("continuation-token")
+                .nonEmptyParameter("continuation-token")
                 .map(Listings::keyOfToken)
-                .or(() -> listing.given("start-after")),
+                .or(() -> listing.nonEmptyParameter("start-after")),
             Optional.empty());
     listing
         .xml
-        .add("Prefix", listing.shown(listing.prefix))
+        .add("Prefix", listing.encodeKey(listing.prefix))
         .add("KeyCount", (long) page.entries().size() + page.commonPrefixes().size())
         .add("ContinuationToken", call.parameter("continuation-token"))
-        .add("StartAfter", listing.given("start-after").map(listing::shown))
+        .add("StartAfter", listing.nonEmptyParameter("start-after").map(listing::encodeKey))
         .add(
             "NextContinuationToken",
             page.next()
@@ -126,17 +126,18 @@ public final class Listings {
 
   public static void versions(S3Call call) {
     var listing = new Listings(call, "ListVersionsResult", "max-keys");
-    Optional<String> version = listing.given("version-id-marker");
-    if (version.isPresent() && listing.given("key-marker").isEmpty()) {
+    Optional<String> version = listing.nonEmptyParameter("version-id-marker");
+    if (version.isPresent() && listing.nonEmptyParameter("key-marker").isEmpty()) {
       throw S3Error.INVALID_ARGUMENT.exception("version-id-marker needs key-marker");
     }
-    ListPage page = listing.page(true, listing.given("key-marker"), version.map(Versions::parse));
+    ListPage page =
+        listing.page(true, listing.nonEmptyParameter("key-marker"), version.map(Versions::parse));
     listing
         .xml
-        .add("Prefix", listing.shown(listing.prefix))
-        .add("KeyMarker", listing.shown(call.parameter("key-marker").orElse("")))
+        .add("Prefix", listing.encodeKey(listing.prefix))
+        .add("KeyMarker", listing.encodeKey(call.parameter("key-marker").orElse("")))
         .add("VersionIdMarker", version.orElse(""))
-        .add("NextKeyMarker", page.next().map(next -> listing.shown(next.key())))
+        .add("NextKeyMarker", page.next().map(next -> listing.encodeKey(next.key())))
         .add("NextVersionIdMarker", page.next().flatMap(ListRequest.Cursor::version));
     listing.respond(page, true, true);
   }
@@ -145,7 +146,7 @@ public final class Listings {
   /// listed with a different ETag and a size that is one byte larger. If it looked identical to a
   /// client's local file, the client would skip uploading that file again, or would delete its own
   /// copy.
-  private void respond(ListPage page, boolean versions, boolean owner) {
+  private void respond(ListPage page, boolean versions, boolean includeOwner) {
     List<ObjectRef> stored =
         page.entries().stream()
             .filter(entry -> entry.sizeBytes() > 0)
@@ -154,7 +155,7 @@ public final class Listings {
     Set<ObjectRef> lostVersions = Set.copyOf(call.files().lost(stored));
     for (Listed entry : page.entries()) {
       xml.open(!versions ? "Contents" : entry.deleteMarker() ? "DeleteMarker" : "Version")
-          .add("Key", shown(entry.key().value()))
+          .add("Key", encodeKey(entry.key().value()))
           .add("LastModified", XmlWriter.time(entry.createdMillis()));
       if (versions) {
         xml.add("VersionId", Versions.text(entry)).add("IsLatest", entry.current());
@@ -168,7 +169,7 @@ public final class Listings {
           ListedMetadata.add(call, entry, xml);
         }
       }
-      if (owner) {
+      if (includeOwner) {
         ObjectAcls.owner(call, xml, "Owner", "");
       }
       xml.close();
@@ -178,7 +179,7 @@ public final class Listings {
   }
 
   private void addFolder(String folder) {
-    xml.open("CommonPrefixes").add("Prefix", shown(folder)).close();
+    xml.open("CommonPrefixes").add("Prefix", encodeKey(folder)).close();
   }
 
   public static void uploads(S3Call call) {
@@ -187,22 +188,23 @@ public final class Listings {
 
   private void listUploads() {
     Optional<ListRequest.Cursor> last =
-        given("key-marker")
+        nonEmptyParameter("key-marker")
             .map(key ->
-                new ListRequest.Cursor(key, given("upload-id-marker").map(VersionId::parse)));
+                new ListRequest.Cursor(
+                    key, nonEmptyParameter("upload-id-marker").map(VersionId::parse)));
     xml.add("Bucket", call.bucket().value())
-        .add("Prefix", shown(prefix))
-        .add("MaxUploads", most)
-        .add("KeyMarker", shown(given("key-marker").orElse("")))
-        .add("UploadIdMarker", given("upload-id-marker").orElse(""));
+        .add("Prefix", encodeKey(prefix))
+        .add("MaxUploads", pageSize)
+        .add("KeyMarker", encodeKey(nonEmptyParameter("key-marker").orElse("")))
+        .add("UploadIdMarker", nonEmptyParameter("upload-id-marker").orElse(""));
     List<String> folders = new ArrayList<>();
     int count = 0;
     boolean more = true;
-    while (more && count < most) {
+    while (more && count < pageSize) {
       Page<ObjectStore.ListedUpload> page =
           call.files()
               .objects()
-              .uploads(call.bucket(), prefix, last.map(this::pastFolder), most - count);
+              .uploads(call.bucket(), prefix, last.map(this::pastFolder), pageSize - count);
       more = !page.last();
       for (ObjectStore.ListedUpload upload : page.entries()) {
         Optional<String> folder = folder(upload.key().value());
@@ -218,9 +220,9 @@ public final class Listings {
       }
     }
     folders.forEach(this::addFolder);
-    last.ifPresent(
-        at -> xml.add("NextKeyMarker", shown(at.key())).add("NextUploadIdMarker", at.version()));
-    call.respond(xml.add("IsTruncated", more && most > 0));
+    last.ifPresent(at ->
+        xml.add("NextKeyMarker", encodeKey(at.key())).add("NextUploadIdMarker", at.version()));
+    call.respond(xml.add("IsTruncated", more && pageSize > 0));
   }
 
   private Optional<String> folder(String key) {
@@ -237,7 +239,7 @@ public final class Listings {
         .map(folder ->
             new ListRequest.Cursor(
                 folder
-                    + LAST.repeat(
+                    + MAX_CHARACTER.repeat(
                         Math.max(0, Limits.KEY_BYTES - folder.getBytes(UTF_8).length) / 4 + 1),
                 Optional.<VersionId>empty()))
         .orElse(cursor);
@@ -245,7 +247,7 @@ public final class Listings {
 
   private void add(ObjectStore.ListedUpload upload) {
     xml.open("Upload")
-        .add("Key", shown(upload.key().value()))
+        .add("Key", encodeKey(upload.key().value()))
         .add("UploadId", upload.id().toString())
         .add("StorageClass", "STANDARD")
         .add("Initiated", XmlWriter.time(upload.createdMillis()));

@@ -37,7 +37,9 @@ public final class Locks {
                 .map(mode ->
                     retention(
                         call, mode, call.header(UNTIL).orElseThrow(), S3Error.INVALID_ARGUMENT)),
-            call.header(HOLD).map(status -> on(status, S3Error.INVALID_ARGUMENT)).orElse(false));
+            call.header(HOLD)
+                .map(status -> parseLegalHold(status, S3Error.INVALID_ARGUMENT))
+                .orElse(false));
     if (lock.retention().isPresent()) {
       NewObjects.permit(call, S3Action.PUT_OBJECT_RETENTION);
     }
@@ -60,7 +62,7 @@ public final class Locks {
     return retention;
   }
 
-  private static boolean on(String status, S3Error error) {
+  private static boolean parseLegalHold(String status, S3Error error) {
     if (!status.equals("ON") && !status.equals("OFF")) {
       throw error.exception("A legal hold must be ON or OFF");
     }
@@ -76,15 +78,15 @@ public final class Locks {
   /// Whether the request asks to bypass governance for a key, and the caller may do so.
   static boolean bypasses(S3Call call, String key) {
     return call.header(BYPASS).orElse("").equalsIgnoreCase("true")
-        && call.may(S3Action.BYPASS_GOVERNANCE_RETENTION, key, Optional.empty());
+        && call.tryPermit(S3Action.BYPASS_GOVERNANCE_RETENTION, key, Optional.empty());
   }
 
   /// Rejects a `CompleteMultipartUpload` request that asks for a lock that the upload wasn't
   /// started with.
-  static void requireSame(S3Call call, ObjectLock begun) {
+  static void requireSame(S3Call call, ObjectLock uploadLock) {
     ObjectLock asked = of(call);
-    if ((asked.legalHold() && !begun.legalHold())
-        || (asked.retention().isPresent() && !asked.retention().equals(begun.retention()))) {
+    if ((asked.legalHold() && !uploadLock.legalHold())
+        || (asked.retention().isPresent() && !asked.retention().equals(uploadLock.retention()))) {
       throw S3Error.INVALID_REQUEST.exception(
           "Object lock must be specified when the upload is created");
     }
@@ -93,12 +95,12 @@ public final class Locks {
   /// Adds the response headers for the parts of a lock that the caller may read.
   static void describe(S3Call call, ObjectLock lock, Map<String, String> headers) {
     if (lock.retention().isPresent()
-        && call.may(S3Action.GET_OBJECT_RETENTION, call.key().value(), Optional.empty())) {
+        && call.tryPermit(S3Action.GET_OBJECT_RETENTION, call.key().value(), Optional.empty())) {
       headers.put(MODE, lock.retention().get().mode().name());
       headers.put(UNTIL, XmlWriter.time(lock.retention().get().untilMillis()));
     }
     if (lock.legalHold()
-        && call.may(S3Action.GET_OBJECT_LEGAL_HOLD, call.key().value(), Optional.empty())) {
+        && call.tryPermit(S3Action.GET_OBJECT_LEGAL_HOLD, call.key().value(), Optional.empty())) {
       headers.put(HOLD, "ON");
     }
   }
@@ -120,7 +122,7 @@ public final class Locks {
   }
 
   public static void putConfiguration(S3Call call) {
-    XmlElement xml = call.xml("ObjectLockConfiguration").only("ObjectLockEnabled", "Rule");
+    XmlElement xml = call.xml("ObjectLockConfiguration").allowOnly("ObjectLockEnabled", "Rule");
     if (!xml.required("ObjectLockEnabled").text().equals("Enabled")) {
       throw S3Error.MALFORMED_XML.exception("ObjectLockEnabled must be Enabled");
     }
@@ -158,7 +160,7 @@ public final class Locks {
 
   public static void putRetention(S3Call call) {
     requireEnabled(call);
-    XmlElement xml = call.xml("Retention").only("Mode", "RetainUntilDate");
+    XmlElement xml = call.xml("Retention").allowOnly("Mode", "RetainUntilDate");
     Optional<ObjectLock.Retention> retention =
         xml.children().isEmpty()
             ? Optional.empty()
@@ -183,7 +185,8 @@ public final class Locks {
     amend(
         call,
         new Amendment.LegalHold(
-            on(call.xml("LegalHold").required("Status").text(), S3Error.MALFORMED_XML)));
+            parseLegalHold(
+                call.xml("LegalHold").required("Status").text(), S3Error.MALFORMED_XML)));
   }
 
   private static void amend(S3Call call, Amendment amendment) {

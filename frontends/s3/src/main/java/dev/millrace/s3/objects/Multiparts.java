@@ -65,10 +65,10 @@ public final class Multiparts {
       call.responseHeader(Checksums.TYPE, Checksums.type(it));
     });
     call.respond(
-        named(call, "InitiateMultipartUploadResult").add("UploadId", upload.id().toString()));
+        newResult(call, "InitiateMultipartUploadResult").add("UploadId", upload.id().toString()));
   }
 
-  private static XmlWriter named(S3Call call, String root) {
+  private static XmlWriter newResult(S3Call call, String root) {
     return new XmlWriter(root).add("Bucket", call.bucket().value()).add("Key", call.key().value());
   }
 
@@ -80,22 +80,22 @@ public final class Multiparts {
   }
 
   /// Runs `work` on the upload that a request names. The upload can be completed or aborted at any
-  /// time. If it no longer exists, `ended` may supply the result; otherwise the request fails with
-  /// `NoSuchUpload`.
-  private static <T> T with(
-      S3Call call, Function<MultipartUpload, T> work, Supplier<Optional<T>> ended) {
+  /// time. If it no longer exists, `resultIfEnded` may supply the result; otherwise the request
+  /// fails with `NoSuchUpload`.
+  private static <T> T withUpload(
+      S3Call call, Function<MultipartUpload, T> work, Supplier<Optional<T>> resultIfEnded) {
     try {
       return work.apply(call.files().objects().upload(call.bucket(), call.key(), id(call)));
     } catch (MillraceException e) {
       if (e.code() != ErrorCode.NO_SUCH_RECORD) {
         throw e;
       }
-      return ended.get().orElseThrow(S3Error.NO_SUCH_UPLOAD::exception);
+      return resultIfEnded.get().orElseThrow(S3Error.NO_SUCH_UPLOAD::exception);
     }
   }
 
-  private static <T> T with(S3Call call, Function<MultipartUpload, T> work) {
-    return with(call, work, Optional::empty);
+  private static <T> T withUpload(S3Call call, Function<MultipartUpload, T> work) {
+    return withUpload(call, work, Optional::empty);
   }
 
   private static Optional<Bytes> key(S3Call call, MultipartUpload upload) {
@@ -108,7 +108,7 @@ public final class Multiparts {
   public static void putPart(S3Call call) {
     int number = Parameters.partNumber(call.parameter("partNumber").orElse(""));
     MultipartUpload.Part part =
-        with(
+        withUpload(
             call,
             upload -> {
               if (upload.details().checksum().isPresent()) {
@@ -136,7 +136,7 @@ public final class Multiparts {
             .map(text -> range(text, source.info()))
             .orElse(ByteRange.whole());
     MultipartUpload.Part part =
-        with(
+        withUpload(
             call,
             upload -> {
               Optional<Bytes> key = key(call, upload);
@@ -167,19 +167,19 @@ public final class Multiparts {
     NavigableMap<Integer, XmlElement> listed = listed(call.xml("CompleteMultipartUpload"));
     ObjectCondition condition = Conditions.ofWrite(call);
     ObjectInfo stored =
-        with(
+        withUpload(
             call,
             upload -> {
               Locks.requireSame(call, upload.details().lock());
               return upload.complete(
                   List.copyOf(listed.keySet()),
-                  parts -> check(call, upload, listed, parts),
+                  parts -> validateParts(call, upload, listed, parts),
                   condition);
             },
             () -> completed(call, listed));
     NewObjects.addResponseHeaders(call, stored);
     XmlWriter xml =
-        named(call, "CompleteMultipartUploadResult")
+        newResult(call, "CompleteMultipartUploadResult")
             .add("Location", call.url())
             .add("ETag", Versions.quoted(stored.etag()));
     Checksums.add(xml, stored.details().checksum());
@@ -197,7 +197,7 @@ public final class Multiparts {
   /// wins.
   private static NavigableMap<Integer, XmlElement> listed(XmlElement request) {
     NavigableMap<Integer, XmlElement> listed = new TreeMap<>();
-    for (XmlElement part : request.only("Part").all("Part")) {
+    for (XmlElement part : request.allowOnly("Part").all("Part")) {
       int number = Parameters.partNumber(part.required("PartNumber").text());
       if (listed.higherKey(number) != null) {
         throw S3Error.INVALID_PART_ORDER.exception();
@@ -249,7 +249,7 @@ public final class Multiparts {
     return Text.hex(md5.finish()) + "-" + listed.size();
   }
 
-  private static MultipartUpload.Whole check(
+  private static MultipartUpload.Whole validateParts(
       S3Call call,
       MultipartUpload upload,
       NavigableMap<Integer, XmlElement> listed,
@@ -323,7 +323,7 @@ public final class Multiparts {
 
   public static void abort(S3Call call) {
     var _ =
-        with(
+        withUpload(
             call,
             upload -> {
               upload.abort();
@@ -333,20 +333,20 @@ public final class Multiparts {
   }
 
   public static void listParts(S3Call call) {
-    int most = Parameters.pageSize("max-parts", call.parameter("max-parts"));
+    int pageSize = Parameters.pageSize("max-parts", call.parameter("max-parts"));
     int marker = Parameters.partMarker(call.parameter("part-number-marker"));
-    MultipartUpload upload = with(call, found -> found);
+    MultipartUpload upload = withUpload(call, found -> found);
     Page<MultipartUpload.Part> page =
-        most == 0 ? new Page<>(List.of(), true) : upload.parts(marker, most);
+        pageSize == 0 ? new Page<>(List.of(), true) : upload.parts(marker, pageSize);
     XmlWriter xml =
-        named(call, "ListPartsResult")
+        newResult(call, "ListPartsResult")
             .add("UploadId", upload.id().toString())
             .add("StorageClass", "STANDARD")
             .add("PartNumberMarker", marker)
             .add(
                 "NextPartNumberMarker",
                 page.entries().isEmpty() ? marker : page.entries().getLast().number())
-            .add("MaxParts", most)
+            .add("MaxParts", pageSize)
             .add("IsTruncated", !page.last());
     ObjectAcls.owner(call, xml, "Initiator", upload.details().acl());
     ObjectAcls.owner(call, xml, "Owner", upload.details().acl());

@@ -52,7 +52,7 @@ public final class NewObjects {
   /// Reads the new version's properties. Tags and locks are separate actions, so their permissions
   /// are checked here.
   public static ObjectStore.NewObject of(S3Call call) {
-    call.header("x-amz-storage-class").ifPresent(NewObjects::checkClass);
+    call.header("x-amz-storage-class").ifPresent(NewObjects::checkStorageClass);
     Map<String, String> tags = call.header("x-amz-tagging").map(Tags::ofHeader).orElse(Map.of());
     if (!tags.isEmpty()) {
       permit(call, S3Action.TAG_NEW_OBJECT);
@@ -76,7 +76,7 @@ public final class NewObjects {
 
   /// Checks the storage class. The bucket's storage policy determines the number of copies, so
   /// asking for reduced redundancy is accepted and has no effect.
-  private static void checkClass(String name) {
+  private static void checkStorageClass(String name) {
     switch (name) {
       case "STANDARD", "REDUCED_REDUNDANCY" -> {}
       case "STANDARD_IA",
@@ -137,7 +137,7 @@ public final class NewObjects {
         body.length().stream().boxed().findFirst(),
         body.takeMd5(),
         () -> {
-          call.confirm();
+          call.recheckPermissions();
           return body.checksumAlgorithm()
               .flatMap(
                   algorithm -> body.checksum().map(value -> new Checksum(algorithm.name(), value)));

@@ -60,8 +60,8 @@ public final class ObjectReads {
     if (longDownload || call.request().method().equals("HEAD")) {
       refuseLost(call, info);
     }
-    Map<String, String> headers = describe(call, info);
-    if (!Conditions.wanted(call, "", info)) {
+    Map<String, String> headers = responseHeaders(call, info);
+    if (!Conditions.checkReadConditions(call, "", info)) {
       headers.keySet().retainAll(Set.of("ETag", "Last-Modified", "cache-control", "expires"));
       headers.forEach(call::responseHeader);
       call.respond(304);
@@ -110,9 +110,10 @@ public final class ObjectReads {
   }
 
   private static Selection range(S3Call call, ObjectInfo info) {
-    boolean same = call.header("if-range").map(Versions.quoted(info.etag())::equals).orElse(true);
+    boolean ifRangeMatches =
+        call.header("if-range").map(Versions.quoted(info.etag())::equals).orElse(true);
     Optional<ByteRange> range =
-        same ? call.header("range").flatMap(RangeHeader::parse) : Optional.empty();
+        ifRangeMatches ? call.header("range").flatMap(RangeHeader::parse) : Optional.empty();
     return new Selection(range, range.isEmpty() ? info.details().checksum() : Optional.empty());
   }
 
@@ -145,7 +146,7 @@ public final class ObjectReads {
     return info.details().checksum().map(whole -> new Checksum(whole.algorithm(), part.checksum()));
   }
 
-  private static Map<String, String> describe(S3Call call, ObjectInfo info) {
+  private static Map<String, String> responseHeaders(S3Call call, ObjectInfo info) {
     ObjectDetails details = info.details();
     Map<String, String> headers = new HashMap<>(details.headers());
     headers.putIfAbsent("content-type", DEFAULT_TYPE);
@@ -216,16 +217,16 @@ public final class ObjectReads {
   }
 
   private static void parts(S3Call call, ObjectInfo info, XmlWriter xml) {
-    int most = Parameters.pageSize("x-amz-max-parts", call.header("x-amz-max-parts"));
+    int pageSize = Parameters.pageSize("x-amz-max-parts", call.header("x-amz-max-parts"));
     int marker = Parameters.partMarker(call.header("x-amz-part-number-marker"));
     List<ObjectDetails.Part> rest =
         info.details().parts().stream().filter(part -> part.number() > marker).toList();
-    List<ObjectDetails.Part> page = rest.subList(0, Math.min(most, rest.size()));
+    List<ObjectDetails.Part> page = rest.subList(0, Math.min(pageSize, rest.size()));
     xml.open("ObjectParts")
         .add("PartsCount", info.details().parts().size())
         .add("PartNumberMarker", marker)
         .add("NextPartNumberMarker", page.isEmpty() ? marker : page.getLast().number())
-        .add("MaxParts", most)
+        .add("MaxParts", pageSize)
         .add("IsTruncated", page.size() < rest.size());
     for (ObjectDetails.Part part : page) {
       Checksums.add(

@@ -41,15 +41,19 @@ public final class ObjectWrites {
   public static void copy(S3Call call) {
     CopySourceVersion source = CopySourceVersion.of(call);
     ObjectStore.NewObject object = copyOf(call, source.info());
-    Optional<ChecksumAlgorithm> had = source.info().details().checksum().map(Checksums::algorithm);
-    Optional<ChecksumAlgorithm> wanted =
-        call.header(Checksums.ALGORITHM).map(ChecksumAlgorithm::named).or(() -> had);
+    Optional<ChecksumAlgorithm> sourceAlgorithm =
+        source.info().details().checksum().map(Checksums::algorithm);
+    Optional<ChecksumAlgorithm> targetAlgorithm =
+        call.header(Checksums.ALGORITHM).map(ChecksumAlgorithm::named).or(() -> sourceAlgorithm);
     ObjectCondition condition = Conditions.ofWrite(call);
     ObjectStore objects = call.files().objects();
     ObjectInfo stored =
-        source.key().isEmpty() && object.customerKey().isEmpty() && wanted.equals(had)
+        source.key().isEmpty()
+                && object.customerKey().isEmpty()
+                && targetAlgorithm.equals(sourceAlgorithm)
             ? objects.copy(source.info().ref(), object, condition)
-            : source.read(ByteRange.whole(), wanted, body -> objects.put(object, body, condition));
+            : source.read(
+                ByteRange.whole(), targetAlgorithm, body -> objects.put(object, body, condition));
     NewObjects.addResponseHeaders(call, stored);
     XmlWriter xml =
         new XmlWriter("CopyObjectResult")
@@ -69,7 +73,7 @@ public final class ObjectWrites {
       throw S3Error.INVALID_ARGUMENT.exception(
           "x-amz-object-annotation-directive must be COPY or EXCLUDE");
     }
-    boolean changes =
+    boolean changesProperties =
         newMetadata
             || newTags
             || asked.customerKey().isPresent()
@@ -77,7 +81,7 @@ public final class ObjectWrites {
             || !details.encryption().equals(Encryption.NONE)
             || call.header("x-amz-storage-class").isPresent()
             || call.header(Checksums.ALGORITHM).isPresent();
-    if (!changes
+    if (!changesProperties
         && source.bucket().equals(asked.bucket())
         && source.key().equals(asked.key())
         && call.copySource().version().isEmpty()) {
@@ -105,7 +109,7 @@ public final class ObjectWrites {
   /// Checks the permissions for copying tags, which means both reading and setting them.
   private static void permitTags(S3Call call, Map<String, String> tags) {
     Tags.judgeBy(call, tags);
-    call.confirm();
+    call.recheckPermissions();
     if (!tags.isEmpty()) {
       S3Call.CopySource from = call.copySource();
       call.permit(S3Action.GET_OBJECT_TAGGING, from.bucket(), from.key().value(), from.version());

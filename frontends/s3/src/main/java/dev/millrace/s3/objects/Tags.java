@@ -20,14 +20,14 @@ import java.util.stream.Collectors;
 /// Handles the S3 operations that get, set and delete the tags of objects and buckets, and parses
 /// the `x-amz-tagging` header.
 public final class Tags {
-  private static final int OF_OBJECT = 10;
-  private static final int OF_BUCKET = 50;
+  private static final int MAX_OBJECT_TAGS = 10;
+  private static final int MAX_BUCKET_TAGS = 50;
 
   private Tags() {}
 
   /// Reads `x-amz-tagging`.
   public static Map<String, String> ofHeader(String header) {
-    return TagXml.check(asList(S3Request.parameters(UriCoding.textOf(header))), OF_OBJECT);
+    return TagXml.check(asList(S3Request.parameters(UriCoding.textOf(header))), MAX_OBJECT_TAGS);
   }
 
   private static List<BucketRules.Tag> asList(Map<String, String> tags) {
@@ -41,7 +41,7 @@ public final class Tags {
   }
 
   private static List<BucketRules.Tag> body(S3Call call) {
-    return TagXml.read(call.xml("Tagging").required("TagSet").only("Tag"));
+    return TagXml.read(call.xml("Tagging").required("TagSet").allowOnly("Tag"));
   }
 
   private static void respond(S3Call call, List<BucketRules.Tag> tags) {
@@ -73,16 +73,16 @@ public final class Tags {
     List<BucketRules.Tag> tags = new ArrayList<>();
     configuration.optional("Tags").map(TagXml::read).ifPresent(tags::addAll);
     tags.addAll(asList(ofHeader(call.header("x-amz-tagging").orElse(""))));
-    var _ = TagXml.check(tags, OF_BUCKET);
+    var _ = TagXml.check(tags, MAX_BUCKET_TAGS);
     return tags;
   }
 
   /// Sets an object's tags. Permissions are checked after the body has been read, because a policy
   /// can restrict the tags.
   public static void put(S3Call call) {
-    Map<String, String> tags = TagXml.check(body(call), OF_OBJECT);
+    Map<String, String> tags = TagXml.check(body(call), MAX_OBJECT_TAGS);
     judgeBy(call, tags);
-    call.begin(S3Action.PUT_OBJECT_TAGGING);
+    call.permitMainAction(S3Action.PUT_OBJECT_TAGGING);
     set(call, tags);
     call.respond(200);
   }
@@ -107,7 +107,7 @@ public final class Tags {
 
   public static void putOfBucket(S3Call call) {
     List<BucketRules.Tag> tags = body(call);
-    var _ = TagXml.check(tags, OF_BUCKET);
+    var _ = TagXml.check(tags, MAX_BUCKET_TAGS);
     call.millrace().bucketRules().setTags(call.bucket(), tags);
     call.respond(204);
   }

@@ -72,7 +72,7 @@ public final class Versions {
       throw e;
     }
     if (found.info() instanceof ObjectInfo info) {
-      call.confirm(info.details());
+      call.recheckPermissions(info.details());
     }
     addVersionHeader(call, found.info());
     if (found.info() instanceof DeleteMarker) {

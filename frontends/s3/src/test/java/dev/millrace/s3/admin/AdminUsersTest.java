@@ -19,8 +19,10 @@ final class AdminUsersTest {
 
   @Test
   void onlyAKeyThatEndsHasAnExpiration() {
-    assertThat(AdminUsers.withoutNever(Map.of("expiration", "1970-01-01T00:00:00Z"))).isEmpty();
-    assertThat(AdminUsers.withoutNever(Map.of("expiration", "2030-01-01T00:00:00Z"))).hasSize(1);
+    assertThat(AdminUsers.withoutUnsetExpiration(Map.of("expiration", "1970-01-01T00:00:00Z")))
+        .isEmpty();
+    assertThat(AdminUsers.withoutUnsetExpiration(Map.of("expiration", "2030-01-01T00:00:00Z")))
+        .hasSize(1);
   }
 
   private static void askFor(String status) {

@@ -38,7 +38,7 @@ public final class PacketChannel implements TextSocket.Listener {
   private static final long UNWRITTEN_CHARS = (WINDOW + 2L) * Packet.MAX_BYTES;
 
   /// The approximate memory overhead of a queued message, which is counted in addition to its text.
-  private static final int MESSAGE_CHARS = 256;
+  private static final int MESSAGE_OVERHEAD_CHARS = 256;
 
   private final Clock clock;
   private final Consumer<Packet> receiver;
@@ -65,7 +65,7 @@ public final class PacketChannel implements TextSocket.Listener {
   private int damaged;
 
   @GuardedBy("this")
-  private long heardNanos;
+  private long lastReceivedNanos;
 
   /// When the oldest packet started waiting for its acknowledgement.
   @GuardedBy("this")
@@ -78,7 +78,7 @@ public final class PacketChannel implements TextSocket.Listener {
   public PacketChannel(Clock clock, Consumer<Packet> receiver) {
     this.clock = clock;
     this.receiver = receiver;
-    this.heardNanos = clock.nanoTime();
+    this.lastReceivedNanos = clock.nanoTime();
   }
 
   /// Returns a future that completes with the reason when the channel ends. The owner must then
@@ -130,7 +130,7 @@ public final class PacketChannel implements TextSocket.Listener {
 
   @GuardedBy("this")
   private void write(String text) {
-    long chars = (long) text.length() + MESSAGE_CHARS;
+    long chars = (long) text.length() + MESSAGE_OVERHEAD_CHARS;
     if (unwrittenChars.addAndGet(chars) > UNWRITTEN_CHARS) {
       closed("the peer does not read");
       return;
@@ -150,7 +150,8 @@ public final class PacketChannel implements TextSocket.Listener {
   public synchronized void step() {
     long now = clock.nanoTime();
     boolean waiting = !unacknowledged.isEmpty();
-    if (now - heardNanos >= SILENCE_NANOS || (waiting && now - waitingNanos >= SILENCE_NANOS)) {
+    if (now - lastReceivedNanos >= SILENCE_NANOS
+        || (waiting && now - waitingNanos >= SILENCE_NANOS)) {
       closed("the peer is silent");
     } else if (waiting && now - resendNanos >= 0 && unwrittenChars.get() == 0 && !ended.isDone()) {
       resendNanos = now + RESEND_NANOS;
@@ -172,7 +173,7 @@ public final class PacketChannel implements TextSocket.Listener {
     if (!ended.isDone()) {
       PacketCodec.envelope(text)
           .map(envelope -> read(envelope, text))
-          .orElseGet(this::drop)
+          .orElseGet(this::countDamagedPacket)
           .ifPresent(receiver);
     }
   }
@@ -183,23 +184,23 @@ public final class PacketChannel implements TextSocket.Listener {
       return Optional.empty();
     }
     if (envelope.type().equals(PacketCodec.ERROR)) {
-      return drop(); // The rejected packet is resent anyway.
+      return countDamagedPacket(); // The rejected packet is resent anyway.
     }
     Packet packet;
     try {
       packet = PacketCodec.read(envelope, text);
     } catch (MillraceException e) {
       refuse(envelope.id(), e);
-      return drop();
+      return countDamagedPacket();
     }
-    return isNext(envelope.id()) ? Optional.of(packet) : Optional.empty();
+    return acceptIfNext(envelope.id()) ? Optional.of(packet) : Optional.empty();
   }
 
   private synchronized void refuse(long id, MillraceException why) {
     write(PacketCodec.error(id, why));
   }
 
-  private synchronized Optional<Packet> drop() {
+  private synchronized Optional<Packet> countDamagedPacket() {
     if (++damaged >= MAX_DAMAGED) {
       closed(MAX_DAMAGED + " packets were damaged");
     }
@@ -208,8 +209,8 @@ public final class PacketChannel implements TextSocket.Listener {
 
   /// Acknowledges a received packet, and returns whether it is the next in sequence and should be
   /// delivered. A duplicate is acknowledged again, but a packet after a gap isn't acknowledged.
-  private synchronized boolean isNext(long id) {
-    heardNanos = clock.nanoTime();
+  private synchronized boolean acceptIfNext(long id) {
+    lastReceivedNanos = clock.nanoTime();
     boolean next = id == received + 1;
     received += next ? 1 : 0;
     if (id <= received) {
@@ -219,7 +220,7 @@ public final class PacketChannel implements TextSocket.Listener {
   }
 
   private synchronized void takeAcknowledgement(long id) {
-    heardNanos = clock.nanoTime();
+    lastReceivedNanos = clock.nanoTime();
     while (acknowledged < id && !unacknowledged.isEmpty()) {
       unacknowledged.remove();
       acknowledged++;

@@ -22,8 +22,8 @@ record Capacity(int slots, int places) {
 
   /// @throws MillraceException INVALID_ARGUMENT when not even one task fits
   static Capacity of(VolunteerLimits limits, Slots process) {
-    long fitting = (limits.memoryBytes() - PROCESS_BYTES) / TASK_BYTES;
-    if (fitting < 1) {
+    long tasksFittingInMemory = (limits.memoryBytes() - PROCESS_BYTES) / TASK_BYTES;
+    if (tasksFittingInMemory < 1) {
       throw MillraceException.invalid(
           "memory "
               + ByteUnits.format(limits.memoryBytes())
@@ -32,7 +32,9 @@ record Capacity(int slots, int places) {
     }
     int slots =
         Math.clamp(
-            fitting - 1, 1, Math.min((int) Math.ceil(limits.cores()), process.defaultCount()));
-    return new Capacity(slots, Math.clamp(fitting, slots, PLACES_PER_SLOT * slots));
+            tasksFittingInMemory - 1,
+            1,
+            Math.min((int) Math.ceil(limits.cores()), process.defaultCount()));
+    return new Capacity(slots, Math.clamp(tasksFittingInMemory, slots, PLACES_PER_SLOT * slots));
   }
 }

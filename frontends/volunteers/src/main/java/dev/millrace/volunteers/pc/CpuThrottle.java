@@ -9,7 +9,7 @@ import java.util.function.LongSupplier;
 /// bucket: tasks wait while the process has used more than it has earned. Thread-safe.
 final class CpuThrottle {
   /// The minimum time between two measurements.
-  private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+  private static final long MEASURE_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
   /// The longest idle time for which the process accumulates credit.
   private static final long BURST_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
@@ -19,7 +19,7 @@ final class CpuThrottle {
   private final Clock clock;
 
   @GuardedBy("this")
-  private long lookedNanos;
+  private long lastMeasuredNanos;
 
   @GuardedBy("this")
   private long usedNanos;
@@ -31,19 +31,20 @@ final class CpuThrottle {
     this.cores = cores;
     this.cpuNanos = cpuNanos;
     this.clock = clock;
-    this.lookedNanos = clock.nanoTime();
+    this.lastMeasuredNanos = clock.nanoTime();
     this.usedNanos = cpuNanos.getAsLong();
   }
 
   /// Whether tasks must wait now.
   synchronized boolean isExhausted() {
     long now = clock.nanoTime();
-    if (now - lookedNanos >= LOOK_NANOS) {
+    if (now - lastMeasuredNanos >= MEASURE_INTERVAL_NANOS) {
       long used = cpuNanos.getAsLong();
       balanceNanos =
           Math.min(
-              cores * BURST_NANOS, balanceNanos + cores * (now - lookedNanos) - (used - usedNanos));
-      lookedNanos = now;
+              cores * BURST_NANOS,
+              balanceNanos + cores * (now - lastMeasuredNanos) - (used - usedNanos));
+      lastMeasuredNanos = now;
       usedNanos = used;
     }
     return balanceNanos < 0;

@@ -18,7 +18,7 @@ final class GatewayConnection implements AutoCloseable {
   private static final long STATUS_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   private final VolunteerTask.Parts parts;
-  private final Semaphore places;
+  private final Semaphore taskPermits;
   private final Clock clock;
   private final PacketChannel channel;
   private final Map<Long, VolunteerTask> tasks = new ConcurrentHashMap<>();
@@ -26,15 +26,16 @@ final class GatewayConnection implements AutoCloseable {
   private volatile Optional<Packet.Bye> goodbye = Optional.empty();
   private volatile List<GatewayAddress> gateways = List.of();
   private volatile Optional<String> pause;
-  private volatile long toldNanos;
+  private volatile long lastStatusSentNanos;
 
-  /// @param places the permits that limit memory use. A task starts only once it has one
-  GatewayConnection(Packet.Hello hello, VolunteerTask.Parts parts, Semaphore places, Clock clock) {
+  /// @param taskPermits the permits that limit memory use. A task starts only once it has one
+  GatewayConnection(
+      Packet.Hello hello, VolunteerTask.Parts parts, Semaphore taskPermits, Clock clock) {
     this.parts = parts;
-    this.places = places;
+    this.taskPermits = taskPermits;
     this.clock = clock;
     this.pause = hello.pause();
-    this.toldNanos = clock.nanoTime();
+    this.lastStatusSentNanos = clock.nanoTime();
     this.channel = new PacketChannel(clock, this::receive);
     channel.send(hello);
   }
@@ -92,11 +93,11 @@ final class GatewayConnection implements AutoCloseable {
         .name("volunteer-task")
         .start(() -> {
           // A cancelled task may still have its memory when the next one arrives.
-          places.acquireUninterruptibly();
+          taskPermits.acquireUninterruptibly();
           try {
             task.run();
           } finally {
-            places.release();
+            taskPermits.release();
             tasks.remove(order.attempt());
           }
         });
@@ -104,14 +105,14 @@ final class GatewayConnection implements AutoCloseable {
 
   /// Sends the gateway a heartbeat when one is due or the pause state has changed. While paused, it
   /// cancels all tasks.
-  synchronized void step(Optional<String> why) {
+  synchronized void step(Optional<String> newPauseReason) {
     channel.step();
-    if (!why.equals(pause) || clock.nanoTime() - toldNanos >= STATUS_NANOS) {
-      pause = why;
-      toldNanos = clock.nanoTime();
-      channel.send(new Packet.Status(why));
+    if (!newPauseReason.equals(pause) || clock.nanoTime() - lastStatusSentNanos >= STATUS_NANOS) {
+      pause = newPauseReason;
+      lastStatusSentNanos = clock.nanoTime();
+      channel.send(new Packet.Status(newPauseReason));
     }
-    if (why.isPresent()) {
+    if (newPauseReason.isPresent()) {
       tasks.values().forEach(VolunteerTask::cancel);
     }
   }

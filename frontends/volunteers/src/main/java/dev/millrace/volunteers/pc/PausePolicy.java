@@ -21,13 +21,13 @@ final class PausePolicy {
   /// The fraction of the memory limit at which tasks are handed back.
   private static final double MEMORY_SHARE = 0.9;
 
-  static final String MEMORY = "its memory is nearly used up";
+  static final String LOW_MEMORY_REASON = "its memory is nearly used up";
 
   private final VolunteerLimits limits;
   private Usage before;
   private long beforeNanos;
   private long inUseUntilNanos;
-  private long fullUntilNanos;
+  private long lowMemoryUntilNanos;
   private boolean loadKnown;
 
   PausePolicy(VolunteerLimits limits, Usage first, long now) {
@@ -35,15 +35,15 @@ final class PausePolicy {
     this.before = first;
     this.beforeNanos = now;
     this.inUseUntilNanos = now;
-    this.fullUntilNanos = now;
+    this.lowMemoryUntilNanos = now;
   }
 
   /// Takes a new measurement into account, and returns the reason to pause, if any.
   Optional<String> step(Usage usage, long now) {
     if (now - beforeNanos >= LOAD_NANOS) {
-      long others =
+      long otherProgramsCpuNanos =
           usage.allCpuNanos() - before.allCpuNanos() - (usage.ownCpuNanos() - before.ownCpuNanos());
-      if (others > IDLE_CORES * (now - beforeNanos)) {
+      if (otherProgramsCpuNanos > IDLE_CORES * (now - beforeNanos)) {
         inUseUntilNanos = now + QUIET_NANOS;
       }
       loadKnown = usage.allCpuNanos() > 0;
@@ -51,7 +51,7 @@ final class PausePolicy {
       beforeNanos = now;
     }
     if (usage.residentBytes() > MEMORY_SHARE * limits.memoryBytes()) {
-      fullUntilNanos = now + QUIET_NANOS;
+      lowMemoryUntilNanos = now + QUIET_NANOS;
     }
     if (!limits.allows(usage.hour())) {
       return Optional.of("it is outside the hours " + limits.hours().orElseThrow());
@@ -62,6 +62,6 @@ final class PausePolicy {
     if (limits.onlyWhenIdle() && now - inUseUntilNanos < 0) {
       return Optional.of("the PC is in use");
     }
-    return now - fullUntilNanos < 0 ? Optional.of(MEMORY) : Optional.empty();
+    return now - lowMemoryUntilNanos < 0 ? Optional.of(LOW_MEMORY_REASON) : Optional.empty();
   }
 }

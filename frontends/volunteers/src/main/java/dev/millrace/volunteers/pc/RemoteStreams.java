@@ -96,7 +96,7 @@ final class RemoteStreams {
           unsent.put(source, offset + done, count);
           done += count;
           if (!unsent.hasRemaining()) {
-            finish();
+            flushOutput();
           }
         }
       }
@@ -104,12 +104,12 @@ final class RemoteStreams {
   }
 
   void beginFile(String name) {
-    finish();
+    flushOutput();
     unsentFile = Optional.of(name);
   }
 
   /// Sends what was written so far.
-  void finish() {
+  void flushOutput() {
     if (unsent.position() == 0 && unsentFile.isEmpty()) {
       return;
     }

@@ -42,6 +42,7 @@ public final class Volunteer {
   /// While the volunteer is paused for lack of memory and has no tasks, it runs the garbage
   /// collector once in this many ticks.
   private static final int COLLECTION_TICKS = 50;
+
   private static final long FIRST_RETRY_MILLIS = 1000;
   private static final long LONGEST_RETRY_MILLIS = 30_000;
 
@@ -63,7 +64,7 @@ public final class Volunteer {
 
   private final Settings settings;
   private final Instructions instructions;
-  private final Consumer<String> owner;
+  private final Consumer<String> statusListener;
   private final Clock clock;
   private final Capacity capacity;
   private final Semaphore places;
@@ -74,18 +75,18 @@ public final class Volunteer {
   private final Deque<ClientSocket.Address> gateways = new ArrayDeque<>();
 
   private boolean welcomed;
-  private long collected;
+  private long lowMemoryTicks;
   private long retryMillis = FIRST_RETRY_MILLIS;
   private long workedNanos;
-  private String said = "";
+  private String lastStatusLine = "";
 
-  /// @param owner receives a line of text whenever the volunteer's status changes
+  /// @param statusListener receives a line of text whenever the volunteer's status changes
   /// @throws MillraceException `INVALID_ARGUMENT` if the limits are too low for even one task
   public Volunteer(
-      Settings settings, Instructions instructions, Consumer<String> owner, Clock clock) {
+      Settings settings, Instructions instructions, Consumer<String> statusListener, Clock clock) {
     this.settings = settings;
     this.instructions = instructions;
-    this.owner = owner;
+    this.statusListener = statusListener;
     this.clock = clock;
     this.capacity = Capacity.of(settings.limits(), Slots.ofThisProcess());
     this.places = new Semaphore(capacity.places());
@@ -109,19 +110,21 @@ public final class Volunteer {
             ? Optional.of(ProcessCgroup.enter(limits.cores(), limits.memoryBytes()))
             : Optional.empty();
     try {
-      boolean grouped = processCgroup.filter(ProcessCgroup::limitsCores).isPresent();
+      boolean hasCgroupLimit = processCgroup.filter(ProcessCgroup::limitsCores).isPresent();
       var throttle = new CpuThrottle(limits.cores(), Platform.CpuUsage::ofProcess, clock);
       var parts =
           new VolunteerTask.Parts(
               instructions,
               new SliceGate(capacity.slots(), clock, CpuTime.ofSystem()),
-              grouped ? () -> false : throttle::isExhausted);
-      say(
+              hasCgroupLimit ? () -> false : throttle::isExhausted);
+      reportStatus(
           "lending "
               + limits.describe()
-              + (grouped ? ", enforced by a cgroup" : ", enforced by monitoring and pausing"));
+              + (hasCgroupLimit
+                  ? ", enforced by a cgroup"
+                  : ", enforced by monitoring and pausing"));
       do {
-        visit(parts, grouped);
+        runConnection(parts, hasCgroupLimit);
         gateways.add(gateways.remove());
         retryMillis = Math.min(2 * retryMillis, LONGEST_RETRY_MILLIS);
       } while (!stopsWithin(retryMillis / 2 / gateways.size()));
@@ -130,7 +133,7 @@ public final class Volunteer {
     }
   }
 
-  private void visit(VolunteerTask.Parts parts, boolean grouped) {
+  private void runConnection(VolunteerTask.Parts parts, boolean hasCgroupLimit) {
     Map<String, Long> programs = new HashMap<>();
     instructions.all().forEach(one -> programs.put(one.info().name(), one.semantics()));
     var hello =
@@ -140,8 +143,8 @@ public final class Volunteer {
             capacity.places(),
             programs,
             settings.limits(),
-            grouped,
-            pause());
+            hasCgroupLimit,
+            checkPauseReason());
     ClientSocket.Address gateway = gateways.getFirst();
     try (var connection = new GatewayConnection(hello, parts, places, clock)) {
       var address =
@@ -155,13 +158,13 @@ public final class Volunteer {
         }
         step(connection);
       }
-      learn(connection.gateways());
-      explain(connection, opening, gateway.url());
+      addGateways(connection.gateways());
+      reportDisconnect(connection, opening, gateway.url());
     }
   }
 
   private void step(GatewayConnection connection) {
-    Optional<String> pause = pause();
+    Optional<String> pause = checkPauseReason();
     connection.step(pause);
     if (connection.name().isEmpty()) {
       return;
@@ -170,20 +173,20 @@ public final class Volunteer {
     retryMillis = FIRST_RETRY_MILLIS;
     List<String> programs = connection.programs();
     if (pause.isPresent()) {
-      say("paused: " + pause.get());
+      reportStatus("paused: " + pause.get());
     } else if (!programs.isEmpty()) {
       workedNanos = clock.nanoTime();
-      say("working on " + Text.printable(String.join(", ", programs)));
+      reportStatus("working on " + Text.printable(String.join(", ", programs)));
     } else if (clock.nanoTime() - workedNanos >= WORKING_NANOS) {
-      say("connected as '" + connection.name().orElseThrow() + "', waiting for tasks");
+      reportStatus("connected as '" + connection.name().orElseThrow() + "', waiting for tasks");
     }
   }
 
-  private Optional<String> pause() {
+  private Optional<String> checkPauseReason() {
     Optional<String> why = pausePolicy.step(Usage.measure(clock), clock.nanoTime());
-    if (why.equals(Optional.of(PausePolicy.MEMORY))
+    if (why.equals(Optional.of(PausePolicy.LOW_MEMORY_REASON))
         && places.availablePermits() == capacity.places()
-        && collected++ % COLLECTION_TICKS == 0) {
+        && lowMemoryTicks++ % COLLECTION_TICKS == 0) {
       System.gc(); // house: only a full collection gives the heap back to the system
     }
     return why;
@@ -191,7 +194,7 @@ public final class Volunteer {
 
   /// Tells the owner why a connection has ended, or throws if reconnecting would fail in the same
   /// way.
-  private void explain(
+  private void reportDisconnect(
       GatewayConnection connection, CompletableFuture<TextSocket> opening, URI gateway) {
     if (opening.isCompletedExceptionally()
         && opening.exceptionNow() instanceof MillraceException why) {
@@ -199,12 +202,12 @@ public final class Volunteer {
           || (why.code() == ErrorCode.CONFIGURATION && !welcomed)) {
         throw why;
       }
-      say("not connected, trying again: " + why.getMessage());
+      reportStatus("not connected, trying again: " + why.getMessage());
     } else if (connection.goodbye().filter(bye -> !bye.retry()).isPresent()) {
       throw new MillraceException(
           ErrorCode.ACCESS_DENIED, connection.goodbye().orElseThrow().message());
     } else {
-      say(
+      reportStatus(
           "not connected, trying again: gateway %s: %s"
               .formatted(
                   gateway.getAuthority(), connection.channel().ended().getNow("it has failed")));
@@ -214,7 +217,7 @@ public final class Volunteer {
   /// Adds the cluster's other gateways to the list. A gateway without HTTPS is added only if the
   /// configured gateway doesn't use HTTPS either, because every gateway receives the token. Plain
   /// HTTP is accepted only for addresses on this machine.
-  private void learn(List<GatewayAddress> named) {
+  private void addGateways(List<GatewayAddress> named) {
     if (named.isEmpty()) {
       return;
     }
@@ -237,10 +240,10 @@ public final class Volunteer {
     return stopped.getCount() == 0;
   }
 
-  private void say(String line) {
-    if (!line.equals(said)) {
-      said = line;
-      owner.accept(line);
+  private void reportStatus(String line) {
+    if (!line.equals(lastStatusLine)) {
+      lastStatusLine = line;
+      statusListener.accept(line);
     }
   }
 }

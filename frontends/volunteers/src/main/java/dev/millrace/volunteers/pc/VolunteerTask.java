@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 /// back. Tasks take turns on the PC's CPU slots, as on any worker. Other threads may call only
 /// [#deliver] and [#cancel].
 final class VolunteerTask implements TaskContext {
-  private static final Duration THROTTLED = Duration.ofMillis(20);
+  private static final Duration THROTTLE_PAUSE = Duration.ofMillis(20);
   private static final long CHECK_MILLIS = 100;
   private static final int MESSAGE_CHARS = 500;
 
@@ -46,7 +46,7 @@ final class VolunteerTask implements TaskContext {
   private final SlotHandle handle;
   private final BlockingQueue<Packet.OfTask> responses = new ArrayBlockingQueue<>(Packet.CREDIT);
   private final Map<String, Long> counters = new HashMap<>();
-  private final Map<Class<?>, AutoCloseable> kept = new HashMap<>();
+  private final Map<Class<?>, AutoCloseable> taskResources = new HashMap<>();
   private final byte[] buffer = new byte[(int) ByteUnits.MIB];
   private final RemoteStreams streams;
   private volatile boolean cancelled;
@@ -89,7 +89,7 @@ final class VolunteerTask implements TaskContext {
             "task: this PC's compression library differs from the cluster's: other workers will compute it");
       }
       Bytes state = call.run(streams.input(call.split()), streams.output(), this);
-      streams.finish();
+      streams.flushOutput();
       channel.send(new Packet.Result(order.attempt(), state.toArray(), counters));
     } catch (IOException | RuntimeException | Error e) {
       channel.send(
@@ -97,7 +97,7 @@ final class VolunteerTask implements TaskContext {
               order.attempt(), Text.printable(String.valueOf(e.getMessage()), MESSAGE_CHARS)));
     } finally {
       handle.leave();
-      kept.values().forEach(VolunteerTask::close);
+      taskResources.values().forEach(VolunteerTask::close);
     }
   }
 
@@ -134,7 +134,7 @@ final class VolunteerTask implements TaskContext {
   public void check() {
     handle.yieldIfDue();
     while (!cancelled && parts.exhausted().getAsBoolean()) {
-      Waits.pause("task", THROTTLED);
+      Waits.pause("task", THROTTLE_PAUSE);
       handle.yieldIfDue();
     }
     if (cancelled) {
@@ -144,7 +144,7 @@ final class VolunteerTask implements TaskContext {
 
   @Override
   public void withoutSlot(Runnable wait) {
-    handle.outside(wait);
+    handle.runWithoutSlot(wait);
   }
 
   @Override
@@ -182,8 +182,8 @@ final class VolunteerTask implements TaskContext {
   }
 
   @Override
-  public <T extends AutoCloseable> T kept(Class<T> type, Supplier<T> make) {
-    return type.cast(kept.computeIfAbsent(type, _ -> make.get()));
+  public <T extends AutoCloseable> T cached(Class<T> type, Supplier<T> make) {
+    return type.cast(taskResources.computeIfAbsent(type, _ -> make.get()));
   }
 
   @Override

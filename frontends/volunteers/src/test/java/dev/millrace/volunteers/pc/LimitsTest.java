@@ -59,7 +59,7 @@ final class LimitsTest {
     var pausePolicy = new PausePolicy(limits(1, 500), new Usage(0, 0, 0, 0), 0);
     assertThat(pausePolicy.step(new Usage(0, 0, 440 * ByteUnits.MIB, 0), 1)).isEmpty();
     assertThat(pausePolicy.step(new Usage(0, 0, 460 * ByteUnits.MIB, 0), 2))
-        .contains(PausePolicy.MEMORY);
+        .contains(PausePolicy.LOW_MEMORY_REASON);
   }
 
   @Test

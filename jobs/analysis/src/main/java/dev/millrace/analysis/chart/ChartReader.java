@@ -75,9 +75,9 @@ public final class ChartReader {
     }
   }
 
-  /// Returns the time of the first sample after `afterSeconds` whose value satisfies `wanted`. This
-  /// reads every sample up to the match.
-  public OptionalDouble next(double afterSeconds, DoublePredicate wanted) {
+  /// Returns the time of the first sample after `afterSeconds` whose value satisfies `valueFilter`.
+  /// This reads every sample up to the match.
+  public OptionalDouble next(double afterSeconds, DoublePredicate valueFilter) {
     long start = ChartWriter.micros(afterSeconds) + 1;
     long offset = -1;
     try {
@@ -86,7 +86,7 @@ public final class ChartReader {
           require(block.offset() >= offset);
           offset = block.offset() + block.length();
           for (Entry entry : entries(List.of(block), levels.getFirst(), start, Long.MAX_VALUE)) {
-            if (entry.micros >= start && wanted.test(entry.min)) {
+            if (entry.micros >= start && valueFilter.test(entry.min)) {
               return OptionalDouble.of(entry.micros / 1e6);
             }
           }
@@ -107,14 +107,14 @@ public final class ChartReader {
   }
 
   private ChartView viewOf(long from, long to, int columns) {
-    long wanted = Math.max(1, Math.ceilDiv(to - from, columns - OUTER_COLUMNS));
+    long minColumnMicros = Math.max(1, Math.ceilDiv(to - from, columns - OUTER_COLUMNS));
     int index = 0;
-    while (index + 1 < levels.size() && levels.get(index + 1).widthMicros <= wanted) {
+    while (index + 1 < levels.size() && levels.get(index + 1).widthMicros <= minColumnMicros) {
       index++;
     }
     for (Level level : levels.subList(index, levels.size())) {
       long unit = Math.max(1, level.widthMicros);
-      long width = Math.ceilDiv(wanted, unit) * unit;
+      long width = Math.ceilDiv(minColumnMicros, unit) * unit;
       long start = from - Math.floorMod(from, width);
       long end = to - Math.floorMod(to, width) + width;
       List<Link> pages = covering(level.pages, start, end);
@@ -134,7 +134,7 @@ public final class ChartReader {
         List<Entry> entries = entries(blocks, level, start, end);
         return level.widthMicros == 0 && entries.size() <= columns
             ? toView(0, entries)
-            : toView(width, gather(entries, width));
+            : toView(width, mergeIntoColumns(entries, width));
       }
     }
     throw damaged();
@@ -166,7 +166,7 @@ public final class ChartReader {
     if (level.packed && !blocks.isEmpty()) {
       return unpack(blocks, start, end);
     }
-    boolean gathered = level.widthMicros > 0;
+    boolean aggregated = level.widthMicros > 0;
     List<Entry> entries = new ArrayList<>();
     long micros = Long.MIN_VALUE;
     for (Link block : blocks) {
@@ -174,12 +174,12 @@ public final class ChartReader {
       micros = block.firstMicros();
       long step = 0;
       for (ByteBuffer bytes = read(block); bytes.hasRemaining(); ) {
-        step += zigzag(bytes);
+        step += readZigzagVarint(bytes);
         require(step >= 0 && micros + step >= micros);
         micros += step;
-        boolean gap = gathered && bytes.get() != 0;
+        boolean gap = aggregated && bytes.get() != 0;
         float min = bytes.getFloat();
-        float max = gathered ? bytes.getFloat() : min;
+        float max = aggregated ? bytes.getFloat() : min;
         if (micros < start) {
           entries.clear();
         }
@@ -217,7 +217,7 @@ public final class ChartReader {
     return entries;
   }
 
-  private static List<Entry> gather(List<Entry> entries, long width) {
+  private static List<Entry> mergeIntoColumns(List<Entry> entries, long width) {
     List<Entry> columns = new ArrayList<>();
     for (Entry entry : entries) {
       long micros = entry.micros() - Math.floorMod(entry.micros(), width);
@@ -281,7 +281,7 @@ public final class ChartReader {
     return ByteBuffer.wrap(source.bytes(offset, length));
   }
 
-  private static long zigzag(ByteBuffer bytes) {
+  private static long readZigzagVarint(ByteBuffer bytes) {
     long value = 0;
     for (int shift = 0; shift < Long.SIZE; shift += 7) {
       byte next = bytes.get();

@@ -40,6 +40,7 @@ public final class ChartWriter {
 
   /// The width of the finest aggregated level, in sampling intervals, if the series is not packed.
   private static final int FIRST_FACTOR = 8;
+
   private static final int FIRST_PACKED_FACTOR = 64;
 
   /// How many times wider each aggregated level is than the previous one.
@@ -48,7 +49,7 @@ public final class ChartWriter {
   /// A series is packed if it fills its first block with at most this many evenly spaced runs.
   private static final int MAX_RUNS = 256;
 
-  private static final int TOP_ENTRIES = 256;
+  private static final int MAX_TOP_LEVEL_ENTRIES = 256;
 
   private final String file;
   private final OutputStream out;
@@ -125,14 +126,14 @@ public final class ChartWriter {
       samples.pack();
     } else {
       for (int i = 0; i < buffered; i++) {
-        float stored = narrow(values[i]);
+        float stored = toStoredFloat(values[i]);
         samples.append(micros(times[i]), stored, stored, Float.isNaN(stored));
       }
     }
     buffered = 0;
   }
 
-  static float narrow(double value) {
+  static float toStoredFloat(double value) {
     if (Double.isNaN(value)) {
       return Float.NaN; // The bits of a computed NaN differ between x86 and ARM.
     }
@@ -272,7 +273,7 @@ public final class ChartWriter {
       }
       length = put(at, max);
       advanceTo(micros);
-      gather(min, max, gap, 1);
+      aggregate(min, max, gap, 1);
     }
 
     /// Writes the buffered samples as one packed block.
@@ -295,9 +296,9 @@ public final class ChartWriter {
           max = value > max ? value : max;
           gap |= Double.isNaN(value);
         }
-        gather(
-            min <= max ? narrow(min) : Float.NaN,
-            min <= max ? narrow(max) : Float.NaN,
+        aggregate(
+            min <= max ? toStoredFloat(min) : Float.NaN,
+            min <= max ? toStoredFloat(max) : Float.NaN,
             gap,
             end - from);
         lowest = Math.min(lowest, min);
@@ -310,7 +311,7 @@ public final class ChartWriter {
 
     private void advanceTo(long micros) throws IOException {
       if (micros >= gatheredEndMicros) {
-        passUp();
+        appendAggregateToLevelAbove();
         // Most entries follow without a gap, and need no division.
         gatheredEndMicros =
             aboveWidthMicros
@@ -323,7 +324,7 @@ public final class ChartWriter {
       }
     }
 
-    private void gather(float min, float max, boolean gap, int count) {
+    private void aggregate(float min, float max, boolean gap, int count) {
       gatheredMin = lower(gatheredMin, min);
       gatheredMax = higher(gatheredMax, max);
       gatheredGap |= gap;
@@ -357,14 +358,14 @@ public final class ChartWriter {
       if (!blocks.isEmpty()) {
         writePage();
       }
-      if (entries <= TOP_ENTRIES) {
+      if (entries <= MAX_TOP_LEVEL_ENTRIES) {
         return null;
       }
-      passUp();
+      appendAggregateToLevelAbove();
       return above;
     }
 
-    private void passUp() throws IOException {
+    private void appendAggregateToLevelAbove() throws IOException {
       // A few entries of this width cover the whole possible time range, so no coarser level is
       // needed.
       if (entries == 0 || widthMicros > MAX_MICROS / 16) {

@@ -68,7 +68,7 @@ final class PackedBlock {
     }
     out.position(start).put((byte) Float.BYTES);
     for (int i = 0; i < count; i++) {
-      out.putFloat(ChartWriter.narrow(values[i]));
+      out.putFloat(ChartWriter.toStoredFloat(values[i]));
     }
     return Arrays.copyOf(out.array(), out.position());
   }

@@ -38,7 +38,7 @@ public record SampleClock(double perSecond, long stepMicros, double shared, long
 
   /// Timestamps are considered rounded if more than one in this many is shared by rows with
   /// different values.
-  private static final int RARE = 50;
+  private static final int ROUNDED_IF_ONE_IN = 50;
 
   /// Consecutive rows that share a timestamp.
   private record Stamp(long micros, List<List<String>> rows) {}
@@ -48,12 +48,12 @@ public record SampleClock(double perSecond, long stepMicros, double shared, long
 
   /// Estimates the sampling rate of a series from its first rows, excluding gaps.
   public static SampleClock of(List<Sample> written) {
-    long back =
+    long backwardSteps =
         IntStream.range(1, written.size())
             .filter(i -> written.get(i).micros() < written.get(i - 1).micros())
             .count();
     List<Sample> series =
-        back * 4 > written.size()
+        backwardSteps * 4 > written.size()
             ? written.stream().sorted(Comparator.comparingLong(Sample::micros)).toList()
             : written;
     List<Stamp> stamps = new ArrayList<>();
@@ -73,9 +73,9 @@ public record SampleClock(double perSecond, long stepMicros, double shared, long
       return NONE;
     }
     long median = steps[steps.length / 2];
-    long differing = stamps.stream().filter(SampleClock::differs).count();
+    long differing = stamps.stream().filter(SampleClock::hasDifferingRows).count();
     boolean rounded =
-        differing * RARE > stamps.size()
+        differing * ROUNDED_IF_ONE_IN > stamps.size()
             || (series.size() >= PACKET_ROWS * stamps.size() && median < LONGEST_DELAY_MICROS);
     double shared = differing < 3 ? 0 : (double) differing / stamps.size();
     // With rounded timestamps, the recording may have started partway through the first one, so
@@ -128,11 +128,11 @@ public record SampleClock(double perSecond, long stepMicros, double shared, long
   private static double nearWhole(List<Step> steps, boolean rounded) {
     double rate = rate(steps);
     var lengths = steps.stream().mapToLong(Step::micros).summaryStatistics();
-    double doubt =
+    double uncertaintyMicros =
         Math.max(1, (double) lengths.getMax() - (double) lengths.getMin())
             + (rounded ? 1.5e6 / rate : 0);
     return Math.abs(rate - Math.rint(rate))
-            < Math.min(0.002, doubt / (double) lengths.getSum()) * rate
+            < Math.min(0.002, uncertaintyMicros / (double) lengths.getSum()) * rate
         ? Math.rint(rate)
         : rate;
   }
@@ -167,7 +167,7 @@ public record SampleClock(double perSecond, long stepMicros, double shared, long
     return jitterMicros == 0;
   }
 
-  private static boolean differs(Stamp stamp) {
+  private static boolean hasDifferingRows(Stamp stamp) {
     return stamp.rows().size() > 1
         && IntStream.range(0, stamp.rows().getFirst().size())
             .anyMatch(column -> values(stamp, column) > 1);

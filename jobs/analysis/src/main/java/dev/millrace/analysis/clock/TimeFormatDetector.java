@@ -55,17 +55,17 @@ public final class TimeFormatDetector {
           TimeFormat.NANOSECONDS);
 
   private final String file;
-  private final DateOrder order = new DateOrder();
+  private final DateOrder dateOrder = new DateOrder();
   private final Occurrences numbers = new Occurrences();
   private final Occurrences spreadsheetDays = new Occurrences();
   private final Occurrences compactDates = new Occurrences();
-  private final Occurrences twoParts = new Occurrences();
+  private final Occurrences twoFieldTimes = new Occurrences();
   private final Set<Integer> fractionDigits = new HashSet<>();
   private final List<Double> values = new ArrayList<>();
   private Optional<TimeFormat> unitInCells = Optional.empty();
   private long dates;
   private long timesOfDay;
-  private long stopwatch;
+  private long stopwatchTimes;
 
   /// Information from the rest of the table that helps to interpret its times.
   ///
@@ -104,16 +104,16 @@ public final class TimeFormatDetector {
     }
     boolean minutes = DateText.minutesAndSeconds(text) >= 0;
     if (minutes) {
-      twoParts.add(line, text);
+      twoFieldTimes.add(line, text);
     }
     DateText date = DateText.parse(text);
     if (date != null) {
       dates++;
-      order.add(line, text, date);
+      dateOrder.add(line, text, date);
     } else if (DateText.timeOfDay(text) >= 0) {
       timesOfDay++;
     } else if (minutes) {
-      stopwatch++;
+      stopwatchTimes++;
     }
   }
 
@@ -132,7 +132,7 @@ public final class TimeFormatDetector {
 
   /// Whether enough rows have been seen to determine the format.
   public boolean settled() {
-    return order.settled();
+    return dateOrder.settled();
   }
 
   /// Whether a format that the user stated is applicable to these times. A date order does not
@@ -147,7 +147,8 @@ public final class TimeFormatDetector {
 
   /// Warns if the stated unit contradicts the header, which can happen when an answer was meant for
   /// another file.
-  public void check(TimeFormat stated, String unit, Consumer<String> warnings) {
+  public void warnIfUnitContradictsHeader(
+      TimeFormat stated, String unit, Consumer<String> warnings) {
     Units.ofTime(unit)
         .filter(written -> stated.unitMicros() > 0 && written.unitMicros() != stated.unitMicros())
         .ifPresent(written ->
@@ -157,7 +158,7 @@ public final class TimeFormatDetector {
   }
 
   private boolean hasDates() {
-    return dates >= Math.max(numbers.count(), timesOfDay + stopwatch);
+    return dates >= Math.max(numbers.count(), timesOfDay + stopwatchTimes);
   }
 
   /// Decides the format, and returns the name of a [TimeFormat] or a date pattern.
@@ -166,9 +167,9 @@ public final class TimeFormatDetector {
   /// @throws AmbiguousFileException if the times can be read in several ways
   public String format(Hints hints, Consumer<String> warnings) {
     if (hasDates()) {
-      return order.decide(file, warnings).word();
+      return dateOrder.decide(file, warnings).word();
     }
-    if (timesOfDay + stopwatch > numbers.count()) {
+    if (timesOfDay + stopwatchTimes > numbers.count()) {
       return withColons(Column.fold(hints.unit())).word();
     }
     Optional<TimeFormat> unit = unitInCells.or(() -> Units.ofTime(hints.unit()));
@@ -196,21 +197,21 @@ public final class TimeFormatDetector {
           "the time unit '%s' is not known, so the time is read as %s: state the unit in the header, as in 'time [s/256]'"
               .formatted(hints.unit(), epoch.get().word()));
     }
-    return epoch.or(() -> unit).orElseGet(() -> withoutUnit(hints, warnings)).word();
+    return epoch.or(() -> unit).orElseGet(() -> inferUnit(hints, warnings)).word();
   }
 
   /// Distinguishes a time of day from a stopwatch time in minutes and seconds. A stopwatch starts
   /// near 0:00, whereas a wall clock rarely does.
   private TimeFormat withColons(String unit) {
-    boolean mostlyTwo = twoParts.count() * 2 > timesOfDay + stopwatch;
-    if (stopwatch > timesOfDay || (mostlyTwo && unit.matches("m+s+|minsec"))) {
+    boolean mostlyTwo = twoFieldTimes.count() * 2 > timesOfDay + stopwatchTimes;
+    if (stopwatchTimes > timesOfDay || (mostlyTwo && unit.matches("m+s+|minsec"))) {
       return TimeFormat.MINUTES_AND_SECONDS;
     }
-    if (!mostlyTwo || unit.matches("h+m+") || !twoParts.first().matches("0?0:.*")) {
+    if (!mostlyTwo || unit.matches("h+m+") || !twoFieldTimes.first().matches("0?0:.*")) {
       return TimeFormat.TIME_OF_DAY;
     }
-    throw ask(
-        twoParts.place() + ": the time may count hours or minutes",
+    throw formatQuestion(
+        twoFieldTimes.describeFirst() + ": the time may count hours or minutes",
         List.of(
             new FormatQuestion.Choice(TimeFormat.TIME_OF_DAY.word(), "hours and minutes"),
             new FormatQuestion.Choice(
@@ -224,8 +225,8 @@ public final class TimeFormatDetector {
     if (pattern.contains("mm")) {
       return pattern;
     }
-    throw ask(
-        compactDates.place() + ": the time may be a date without separators",
+    throw formatQuestion(
+        compactDates.describeFirst() + ": the time may be a date without separators",
         List.of(
             new FormatQuestion.Choice(pattern, "it is a date"),
             new FormatQuestion.Choice(asNumber.word(), "it counts seconds")));
@@ -235,7 +236,7 @@ public final class TimeFormatDetector {
   /// example, a waveform whose rows are 4 apart is read as milliseconds, because that gives a
   /// plausible sampling rate of 250 Hz. Asks the user if no unit gives a plausible rate and seconds
   /// are not a safe default.
-  private TimeFormat withoutUnit(Hints hints, Consumer<String> warnings) {
+  private TimeFormat inferUnit(Hints hints, Consumer<String> warnings) {
     if (IntStream.range(1, values.size()).filter(i -> values.get(i) < values.get(i - 1)).count() * 4
         > values.size()) {
       values.sort(null);
@@ -253,8 +254,9 @@ public final class TimeFormatDetector {
       return TimeFormat.SAMPLES;
     }
     if (spreadsheetDays.count() * 4 > numbers.count()) {
-      throw ask(
-          spreadsheetDays.place() + ": the time may be a date that a spreadsheet saved as a number",
+      throw formatQuestion(
+          spreadsheetDays.describeFirst()
+              + ": the time may be a date that a spreadsheet saved as a number",
           List.of(
               new FormatQuestion.Choice("spreadsheet-days", "it counts days since 1900"),
               new FormatQuestion.Choice("seconds", "it counts seconds")));
@@ -271,8 +273,8 @@ public final class TimeFormatDetector {
             .findFirst();
     boolean oddForSeconds = step > 200 && (step % 60 != 0 || step % 1000 == 0);
     if (byRate.isEmpty() && (!hints.plainName() || oddForSeconds)) {
-      throw ask(
-          numbers.place() + ", and the time has no unit",
+      throw formatQuestion(
+          numbers.describeFirst() + ", and the time has no unit",
           UNITS.stream()
               .filter(unit -> step * unit.unitMicros() >= 50)
               .map(unit ->
@@ -288,7 +290,8 @@ public final class TimeFormatDetector {
     return unit;
   }
 
-  private AmbiguousFileException ask(String question, List<FormatQuestion.Choice> choices) {
+  private AmbiguousFileException formatQuestion(
+      String question, List<FormatQuestion.Choice> choices) {
     return new AmbiguousFileException(file, new FormatQuestion("clock.format", question, choices));
   }
 }

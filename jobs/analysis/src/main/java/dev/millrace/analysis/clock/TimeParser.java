@@ -84,8 +84,12 @@ public final class TimeParser {
     }
     return switch (format.kind()) {
       case ELAPSED ->
-          stamp(format == TimeFormat.MINUTES_AND_SECONDS ? stopwatch(text) : scaled(text), null);
-      case EPOCH -> stamp(scaled(text), ZoneOffset.UTC);
+          stamp(
+              format == TimeFormat.MINUTES_AND_SECONDS
+                  ? parseStopwatch(text)
+                  : parseNumericTime(text),
+              null);
+      case EPOCH -> stamp(parseNumericTime(text), ZoneOffset.UTC);
       case TIME_OF_DAY -> stamp(unlessNegative(DateText.timeOfDay(text)), null);
       case DATE ->
           pattern.isPresent()
@@ -108,12 +112,12 @@ public final class TimeParser {
   }
 
   /// Parses minutes and seconds. After an hour, a stopwatch adds a third field.
-  private static long stopwatch(String text) {
+  private static long parseStopwatch(String text) {
     long micros = DateText.minutesAndSeconds(text);
     return unlessNegative(micros < 0 ? DateText.timeOfDay(text) : micros);
   }
 
-  private long scaled(String text) {
+  private long parseNumericTime(String text) {
     double micros = Numbers.parse(text, clock.mark()) * unitMicros;
     if (Double.isNaN(micros)) {
       micros =
@@ -129,7 +133,7 @@ public final class TimeParser {
   /// Parses a spreadsheet serial date. It is rounded to milliseconds, because the fraction of a day
   /// has too few digits for microseconds.
   private long spreadsheetDay(String text) {
-    long micros = scaled(text);
+    long micros = parseNumericTime(text);
     return micros == DateText.NONE
         ? micros
         : stamp(SPREADSHEET_EPOCH + Math.round(micros / 1e3) * 1000, null);

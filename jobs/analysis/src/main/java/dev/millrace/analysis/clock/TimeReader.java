@@ -34,7 +34,7 @@ public final class TimeReader {
   private static final long HOUR = 60 * MINUTE;
 
   /// A backward step of up to this length is treated as a repeated row, not as a clock change.
-  private static final long REPEAT = 5 * MINUTE;
+  private static final long MAX_REPEAT_MICROS = 5 * MINUTE;
 
   private static final int MAX_SERIES = 100_000;
   private static final List<String> ZONES_WITH_SUMMER_TIME =
@@ -109,7 +109,7 @@ public final class TimeReader {
           case INTERVALS ->
               stamp <= 0 || (stamp >> 1) > HOUR
                   ? NONE
-                  : follow(state(series), Math.max(0, state(series).last) + (stamp >> 1));
+                  : recordTime(state(series), Math.max(0, state(series).last) + (stamp >> 1));
           case TIMES ->
               switch (format.kind()) {
                 case ELAPSED, EPOCH -> stamp >> 1;
@@ -120,7 +120,7 @@ public final class TimeReader {
   }
 
   private long inOrder(long stamp, SeriesState state, long line) {
-    return follow(
+    return recordTime(
         state,
         format.kind() == TimeFormat.Kind.DATE
             ? date(stamp, state, line)
@@ -140,7 +140,7 @@ public final class TimeReader {
     return current;
   }
 
-  private static long follow(SeriesState state, long time) {
+  private static long recordTime(SeriesState state, long time) {
     if (time != NONE) {
       state.step = state.last == NONE || time == state.last ? state.step : time - state.last;
       state.last = time;
@@ -157,15 +157,15 @@ public final class TimeReader {
       return time;
     }
     if (format == TimeFormat.TIME_OF_DAY_NEWEST_FIRST) {
-      return time + Math.floorDiv(state.last + REPEAT - time, day) * day;
+      return time + Math.floorDiv(state.last + MAX_REPEAT_MICROS - time, day) * day;
     }
     if (format == TimeFormat.TIME_OF_DAY_OLDEST_FIRST) {
-      return time + Math.ceilDiv(state.last - REPEAT - time, day) * day;
+      return time + Math.ceilDiv(state.last - MAX_REPEAT_MICROS - time, day) * day;
     }
     long next = time + Math.max(0, Math.ceilDiv(state.last - day / 2 - time, day)) * day;
     long step = next - state.last;
     boolean setBack = step >= -HOUR && state.step > 0 && state.step <= MINUTE;
-    if ((step < -REPEAT && !setBack) || (step > day / 2 && state.step < 0)) {
+    if ((step < -MAX_REPEAT_MICROS && !setBack) || (step > day / 2 && state.step < 0)) {
       throw new AmbiguousFileException(
           file,
           List.of(
@@ -228,15 +228,18 @@ public final class TimeReader {
       return early;
     }
     long changed = change.toEpochSecond() * 1_000_000;
-    long doubled = late - early;
+    long overlapMicros = late - early;
     boolean newestFirst =
-        state.step < -REPEAT
+        state.step < -MAX_REPEAT_MICROS
             || (state.step < 0 && state.last > late)
-            || state.last >= changed + doubled;
-    boolean passed = newestFirst ? state.last < changed : state.last >= changed;
+            || state.last >= changed + overlapMicros;
+    boolean passedTransition = newestFirst ? state.last < changed : state.last >= changed;
     long back = newestFirst ? late - state.last : state.last - early;
-    boolean second = passed || back > REPEAT || (back == 0 && Math.abs(state.step) >= doubled);
-    return second == newestFirst ? early : late;
+    boolean isSecondOccurrence =
+        passedTransition
+            || back > MAX_REPEAT_MICROS
+            || (back == 0 && Math.abs(state.step) >= overlapMicros);
+    return isSecondOccurrence == newestFirst ? early : late;
   }
 
   /// Returns the time unchanged, unless the clock appears to have been set back at the end of

@@ -38,7 +38,7 @@ public final class CohortTable {
 
   /// Columns that follow `HEADER`. They are kept separate because `HEADER` is used to recognize the
   /// cohort tables of all releases.
-  private static final List<String> ASSESSMENT =
+  private static final List<String> ASSESSMENT_COLUMNS =
       List.of("outcome", "checked", "worst_episode", "severity", "not_checked");
 
   private static final String UNIT = "unit";
@@ -94,7 +94,7 @@ public final class CohortTable {
     CsvWriter table = new CsvWriter(bytes);
     try {
       List.of(HEADER.split(",", -1)).forEach(table::text);
-      ASSESSMENT.forEach(table::text);
+      ASSESSMENT_COLUMNS.forEach(table::text);
       columns.forEach(table::text);
       table.endRow();
       for (Entry entry : entries) {

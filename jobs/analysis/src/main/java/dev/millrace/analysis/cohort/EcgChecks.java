@@ -25,15 +25,15 @@ final class EcgChecks {
   private static final double HIGHEST_RATE = 180;
   private static final double SEVERE_PAUSE_SECONDS = 6;
   private static final double SUSTAINED_SECONDS = 30;
-  private static final double NOTABLE_EARLY = 0.05;
+  private static final double NOTABLE_EARLY_BEAT_SHARE = 0.05;
 
   /// Irregular or paced beats are reported once they reach this fraction of all beats.
   private static final double NOTABLE_SHARE = 0.03;
 
-  private static final double MAX_LEFT_OUT = 0.2;
+  private static final double MAX_EXCLUDED_SHARE = 0.2;
 
   /// If the fraction of normal beats is below this, the wide beats may be the patient's usual ones.
-  private static final double MIN_NORMAL = 0.05;
+  private static final double MIN_NORMAL_BEAT_SHARE = 0.05;
 
   /// The minimum usable duration, chosen to accept a standard ten-second resting ECG.
   private static final double MIN_SECONDS = 9;
@@ -52,19 +52,19 @@ final class EcgChecks {
     ecg.meanRate()
         .filter(rate -> rate < low || rate > high)
         .ifPresent(rate ->
-            find(
+            addFinding(
                 rate < RED_LOW_RATE || rate > RED_HIGH_RATE,
                 0.5,
                 "Mean heart rate of " + Math.round(rate) + " a minute",
                 Optional.empty()));
     double early = (double) ecg.earlyBeats() / (double) ecg.beats();
-    if (early >= NOTABLE_EARLY) {
+    if (early >= NOTABLE_EARLY_BEAT_SHARE) {
       String kinds =
           ecg.events()
               .map(all ->
                   " (" + all.ventricularBeats() + " V, " + all.supraventricularBeats() + " S)")
               .orElse("");
-      find(
+      addFinding(
           false,
           early,
           FindingFormatter.percent(early) + " of the beats are early" + kinds,
@@ -78,7 +78,8 @@ final class EcgChecks {
           if (ecg.rate().isEmpty()) {
             judgeRates(events);
           }
-          judgeRuns(events, (double) ecg.normalBeats() < MIN_NORMAL * (double) ecg.beats());
+          judgeRuns(
+              events, (double) ecg.normalBeats() < MIN_NORMAL_BEAT_SHARE * (double) ecg.beats());
         });
     ecg.quality().ifPresent(quality -> assess(ecg, quality));
   }
@@ -94,7 +95,7 @@ final class EcgChecks {
 
   /// Returns the weight of a pause. The longer the heart does not pump, the higher the finding is
   /// ranked.
-  private static double weightOfStop(double seconds) {
+  private static double weightOfPause(double seconds) {
     return seconds < SEVERE_PAUSE_SECONDS
         ? 0.6 + seconds / 100
         : 1 + (ReviewAssessor.MAX_WEIGHT - 1) * seconds / (seconds + 60);
@@ -124,9 +125,9 @@ final class EcgChecks {
             .isPresent();
     String longest =
         FindingFormatter.duration(pause.value()) + " " + assessor.words.at(pause) + cause;
-    find(
+    addFinding(
         pause.value() >= SEVERE_PAUSE_SECONDS,
-        weightOfStop(pause.value()),
+        weightOfPause(pause.value()),
         events.pauses() == 1
             ? (untilEnd ? "No beat until the end of the recording: " : "No beat for ") + longest
             : events.pauses() + " pauses of 3 s or more; longest " + longest,
@@ -138,14 +139,16 @@ final class EcgChecks {
   private void judgeRates(Events events) {
     Optional<Point> low = events.lowestMinute().filter(rate -> rate.value() < RED_LOW_RATE);
     low.or(() -> events.lowestRate().filter(rate -> rate.value() < LOWEST_RATE))
-        .ifPresent(rate -> findRate(low.isPresent() && rate.value() < LOWEST_RATE, "down", rate));
+        .ifPresent(
+            rate -> addRateFinding(low.isPresent() && rate.value() < LOWEST_RATE, "down", rate));
     Optional<Point> high = events.highestMinute().filter(rate -> rate.value() > RED_HIGH_RATE);
     high.or(() -> events.highestRate().filter(rate -> rate.value() > HIGHEST_RATE))
-        .ifPresent(rate -> findRate(high.isPresent() && rate.value() > HIGHEST_RATE, "up", rate));
+        .ifPresent(
+            rate -> addRateFinding(high.isPresent() && rate.value() > HIGHEST_RATE, "up", rate));
   }
 
-  private void findRate(boolean severe, String direction, Point rate) {
-    find(
+  private void addRateFinding(boolean severe, String direction, Point rate) {
+    addFinding(
         severe,
         0.4,
         "Heart rate %s to %s a minute %s"
@@ -156,7 +159,7 @@ final class EcgChecks {
   private void judgeRuns(Events events, boolean lacksNormalBeats) {
     Optional<EcgSummary.Run> ventricular = events.longestVentricularRun();
     ventricular.ifPresent(run ->
-        findRun(
+        addRunFinding(
             run.seconds() >= SUSTAINED_SECONDS && run.rate().value() > HIGH_RATE
                 ? Severity.SEVERE
                 : Severity.MODERATE,
@@ -170,7 +173,7 @@ final class EcgChecks {
         .longestRun()
         .filter(run -> !ventricular.equals(Optional.of(run)))
         .ifPresent(run ->
-            findRun(
+            addRunFinding(
                 run.isSustained() || assessor.setting == Template.Setting.WARD
                     ? Severity.MODERATE
                     : Severity.MILD,
@@ -180,8 +183,8 @@ final class EcgChecks {
                 ""));
   }
 
-  private void findRun(
-      Severity severity, double weight, String kind, EcgSummary.Run run, String doubt) {
+  private void addRunFinding(
+      Severity severity, double weight, String kind, EcgSummary.Run run, String caveat) {
     assessor.addFinding(
         severity,
         weight,
@@ -192,7 +195,7 @@ final class EcgChecks {
                 kind,
                 Math.round(run.rate().value()),
                 assessor.words.at(run.rate()),
-                doubt),
+                caveat),
         Optional.of(run.rate()));
   }
 
@@ -205,7 +208,7 @@ final class EcgChecks {
         ecg.atrialFibrillation().map(EcgSummary.AtrialFibrillation::conclusive).orElse(true);
     if (fibrillation != null) {
       Report.Stretch longest = fibrillation.longest().getFirst();
-      find(
+      addFinding(
           false,
           0.7 + 0.3 * fibrillation.burden(),
           "Irregular rhythm like atrial fibrillation %s; %s%s %% of the time%s"
@@ -216,13 +219,14 @@ final class EcgChecks {
                   (conclusive ? "" : "at least ")
                       + FindingFormatter.number(100 * fibrillation.burden()),
                   ecg.samplesPerSecond() == 0
-                          && (double) ecg.earlyBeats() >= NOTABLE_EARLY * (double) ecg.beats()
+                          && (double) ecg.earlyBeats()
+                              >= NOTABLE_EARLY_BEAT_SHARE * (double) ecg.beats()
                       ? "; without an ECG, frequent premature beats can look the same"
                       : ""),
           Optional.of(longest.from()));
     } else if (share >= NOTABLE_SHARE || share * quality.seconds() >= SUSTAINED_SECONDS) {
       assessor.addFinding(
-          assessor.setting == Template.Setting.WARD || share > MAX_LEFT_OUT
+          assessor.setting == Template.Setting.WARD || share > MAX_EXCLUDED_SHARE
               ? Severity.MODERATE
               : Severity.MILD,
           share,
@@ -242,9 +246,9 @@ final class EcgChecks {
         .or(() ->
             ecg.noSignal().stream().filter(one -> one.reason().equals("oscillation")).findFirst())
         .ifPresent(one ->
-            findStretch(
+            addNoBeatsFinding(
                 one,
-                isEven(ecg, one)
+                overlapsOscillation(ecg, one)
                     ? "Fast, even waves without separate beats"
                     : "Noise or fibrillation without ordinary beats"));
     if (ecg.beats() == 0) {
@@ -256,7 +260,7 @@ final class EcgChecks {
       if (last.toSeconds() >= quality.seconds() - 1
           && last.reason().equals("no beats")
           && ecg.rate().isEmpty()) {
-        findStretch(last, "No beat until the end of the recording");
+        addNoBeatsFinding(last, "No beat until the end of the recording");
       } else if (last.toSeconds() >= quality.seconds() - 1 && last.reason().equals("flat")) {
         assessor.addDataProblem(
             0,
@@ -271,7 +275,7 @@ final class EcgChecks {
           "the rhythm seems to be paced in %s of the beats"
               .formatted(FindingFormatter.percent(quality.pacedShare())));
     }
-    if (quality.leftOutShare() > MAX_LEFT_OUT) {
+    if (quality.leftOutShare() > MAX_EXCLUDED_SHARE) {
       assessor.addDataProblem(
           0,
           FindingFormatter.percent(quality.leftOutShare())
@@ -293,7 +297,7 @@ final class EcgChecks {
     }
   }
 
-  private static boolean isEven(EcgSummary ecg, Stretch whole) {
+  private static boolean overlapsOscillation(EcgSummary ecg, Stretch whole) {
     return ecg.noSignal().stream()
         .anyMatch(part ->
             part.reason().equals("oscillation")
@@ -301,17 +305,17 @@ final class EcgChecks {
                 && part.fromSeconds() < whole.toSeconds());
   }
 
-  private void findStretch(Stretch stretch, String what) {
+  private void addNoBeatsFinding(Stretch stretch, String what) {
     double seconds = stretch.toSeconds() - stretch.fromSeconds();
     var start = new Point(seconds, stretch.fromSeconds(), CsvWriter.plain(stretch.fromSeconds()));
-    find(
+    addFinding(
         seconds >= SEVERE_PAUSE_SECONDS,
-        weightOfStop(seconds),
+        weightOfPause(seconds),
         what + ": " + FindingFormatter.duration(seconds) + " " + assessor.words.at(start),
         Optional.of(start));
   }
 
-  private void find(boolean severe, double weight, String text, Optional<Point> place) {
+  private void addFinding(boolean severe, double weight, String text, Optional<Point> place) {
     assessor.addFinding(
         severe ? Severity.SEVERE : Severity.MODERATE, weight, Summaries.ECG, text, place);
   }

@@ -16,7 +16,7 @@ public final class FindingFormatter {
   private static final Pattern CLOCK =
       Pattern.compile("(?:(\\d{4}-\\d\\d-\\d\\d)T)?(\\d\\d:\\d\\d).*");
   private static final double DAY_SECONDS = 86_400;
-  private static final int MAX_NAMED = 10;
+  private static final int MAX_LISTED_NAMES = 10;
 
   private final RecordingClock clock;
   private final boolean withDate;
@@ -126,10 +126,11 @@ public final class FindingFormatter {
 
   /// Truncates a long list of names, replacing the rest with their count.
   static List<String> shortened(List<String> names) {
-    return names.size() <= MAX_NAMED
+    return names.size() <= MAX_LISTED_NAMES
         ? names
         : Stream.concat(
-                names.stream().limit(MAX_NAMED), Stream.of((names.size() - MAX_NAMED) + " more"))
+                names.stream().limit(MAX_LISTED_NAMES),
+                Stream.of((names.size() - MAX_LISTED_NAMES) + " more"))
             .toList();
   }
 }

@@ -31,21 +31,21 @@ record LimitChecks(ReviewAssessor assessor, String chart, String name, Report.Si
   }
 
   private void assess(boolean low) {
-    long values = low ? sign.below() : sign.above();
+    long valuesBeyondLimit = low ? sign.below() : sign.above();
     Optional<Report.Episode> worst =
         sign.worstEpisodes().stream().filter(episode -> episode.low() == low).findFirst();
-    if (values == 0 && worst.isEmpty()) {
+    if (valuesBeyondLimit == 0 && worst.isEmpty()) {
       return;
     }
     Optional<Report.Burden> burden = sign.burden();
     double seconds = sign.secondsBeyond(low);
     double share = sign.shareBeyond(low);
-    Severity own = worst.map(Report.Episode::severity).orElse(Severity.MILD);
-    Severity severity = sign.addsUp(low) ? Severity.MODERATE : own;
+    Severity episodeSeverity = worst.map(Report.Episode::severity).orElse(Severity.MILD);
+    Severity severity = sign.addsUp(low) ? Severity.MODERATE : episodeSeverity;
     Optional<Double> limit = burden.flatMap(low ? Report.Burden::low : Report.Burden::high);
     if (worst.isPresent()
         && (!limit.equals(worst.map(Report.Episode::limit))
-            || (own != Severity.MILD && seconds > 0))) {
+            || (episodeSeverity != Severity.MILD && seconds > 0))) {
       assessor.addFinding(
           severity,
           share,
@@ -61,7 +61,7 @@ record LimitChecks(ReviewAssessor assessor, String chart, String name, Report.Si
         (low ? sign.lowest() : sign.highest()).or(() -> worst.map(Report.Episode::worst));
     String extent =
         seconds == 0
-            ? " in %s of %s readings".formatted(values, sign.values().count())
+            ? " in %s of %s readings".formatted(valuesBeyondLimit, sign.values().count())
             : worst.filter(one -> seconds > 1.1 * one.seconds()).isPresent() ? " in all" : "";
     String text =
         limit

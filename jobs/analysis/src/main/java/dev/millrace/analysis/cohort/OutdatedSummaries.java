@@ -26,7 +26,7 @@ public final class OutdatedSummaries {
   }
 
   /// Prefixes a statement about the earlier recording with the notice that it is outdated.
-  public static String before(String text) {
+  public static String withOutdatedNotice(String text) {
     return REASON + ". The earlier one: " + text;
   }
 
@@ -44,10 +44,10 @@ public final class OutdatedSummaries {
   }
 
   private static Assessment mark(Assessment old) {
-    boolean notable = old.outcome() == Assessment.Outcome.NEEDS_LOOK;
+    boolean needsReview = old.outcome() == Assessment.Outcome.NEEDS_LOOK;
     return new Assessment(
-        notable ? old.outcome() : Assessment.Outcome.NOT_JUDGED,
-        notable ? before(old.headline()) : REASON,
+        needsReview ? old.outcome() : Assessment.Outcome.NOT_JUDGED,
+        needsReview ? withOutdatedNotice(old.headline()) : REASON,
         old.findings(),
         withReason(old.obstacles()),
         old.checked(),

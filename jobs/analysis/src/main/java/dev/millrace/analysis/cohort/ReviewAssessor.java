@@ -93,7 +93,7 @@ final class ReviewAssessor {
     }
     assessor.findings.sort(Comparator.comparingDouble(one -> -one.priority()));
     assessor.obstacles.sort(Comparator.comparingDouble(one -> -one.priority()));
-    person.ifPresent(assessor::noteSupplies);
+    person.ifPresent(assessor::markOxygenSupplyChecked);
     assessor.unchecked = assessor.unchecked(report, person);
     // Only mild findings can remain for a sign that has too few values to be checked.
     assessor.findings.removeIf(one -> assessor.unchecked.contains(one.what().sign()));
@@ -105,7 +105,7 @@ final class ReviewAssessor {
   ///
   /// @param weight from 0 to [#MAX_WEIGHT]; it orders findings of the same severity
   void addFinding(
-      Severity severity, double weight, String sign, String text, Optional<Report.Point> place) {
+      Severity severity, double weight, String sign, String text, Optional<Report.Point> location) {
     double rank =
         switch (severity) {
           case SEVERE -> SEVERE;
@@ -115,7 +115,7 @@ final class ReviewAssessor {
     findings.add(
         new Ranked<>(
             rank + Math.clamp(weight, 0, severity == Severity.SEVERE ? MAX_WEIGHT : 1),
-            new Finding(severity, sign, text, place.map(Report.Point::seconds))));
+            new Finding(severity, sign, text, location.map(Report.Point::seconds))));
   }
 
   /// Records a problem that prevents part of the data from being judged.
@@ -140,7 +140,7 @@ final class ReviewAssessor {
 
   /// Records why a vital sign was not checked. This becomes an obstacle only if no other sign was
   /// checked.
-  void tooShort(String text) {
+  void recordTooShort(String text) {
     tooShort.add(text);
   }
 
@@ -212,7 +212,7 @@ final class ReviewAssessor {
 
   /// Adds the oxygen supply to the checked signs. It isn't enough for a judgement by itself, so it
   /// is added only if another sign was checked.
-  private void noteSupplies(Report.Person person) {
+  private void markOxygenSupplyChecked(Report.Person person) {
     if (!checked.isEmpty()) {
       person.supplies().stream()
           .filter(name ->
@@ -276,14 +276,14 @@ final class ReviewAssessor {
     if (rejected >= MAX_REJECTED) {
       addDataProblem(rejected, FindingFormatter.percent(rejected) + " of the rows were rejected");
     }
-    judgeSetAside(report, person);
+    judgeRejectedRows(report, person);
     if (checked.isEmpty()) {
       tooShort.stream().limit(1).forEach(text -> addDataProblem(0, text));
     }
     boolean scored =
         person.flatMap(Report.Person::news2).flatMap(Report.Scores::highest).isPresent();
     for (String warning : report.warnings()) {
-      boolean judged =
+      boolean alreadyAccountedFor =
           switch (code(report, warning)) {
             case Warning.COUNTED, Warning.INFERRED, Warning.TOO_MANY_CHARTS, Warning.ECG_FIGURES ->
                 true;
@@ -293,7 +293,7 @@ final class ReviewAssessor {
             case Warning.NO_NEWS2_ROUND -> scored;
             default -> false;
           };
-      if (!judged) {
+      if (!alreadyAccountedFor) {
         obstacles.add(new Ranked<>(WARNING, withoutRemedy(warning)));
       }
     }
@@ -320,7 +320,7 @@ final class ReviewAssessor {
 
   /// Reports rejected rows that have abnormal values. A row that names no known person counts for
   /// everyone.
-  private void judgeSetAside(Report report, Optional<Report.Person> person) {
+  private void judgeRejectedRows(Report report, Optional<Report.Person> person) {
     String name = person.map(Report.Person::name).orElse("");
     report.setAside().stream()
         .filter(rows -> rows.person().isEmpty() || rows.person().equals(name))

@@ -50,17 +50,17 @@ public final class Summaries {
 
   /// Summarizes one person or, if `person` is empty, a recording that has only waveforms.
   private static PersonSummary of(Report report, Optional<Report.Person> person, boolean stale) {
-    DoubleSummaryStatistics charted = new DoubleSummaryStatistics();
+    DoubleSummaryStatistics chartTimes = new DoubleSummaryStatistics();
     if (person.flatMap(Report.Person::seconds).isEmpty()) {
       String name = person.map(Report.Person::name).orElse("");
       for (Report.Chart chart : report.charts()) {
         if (chart.person().equals(name)) {
-          charted.accept(chart.fromSeconds());
-          charted.accept(chart.toSeconds());
+          chartTimes.accept(chart.fromSeconds());
+          chartTimes.accept(chart.toSeconds());
         }
       }
     }
-    var period = Optional.of(charted).filter(times -> times.getCount() > 0);
+    var period = Optional.of(chartTimes).filter(times -> times.getCount() > 0);
     RecordingClock clock = RecordingClock.of(report.start());
     ReviewAssessor assessor = ReviewAssessor.of(report, person, stale);
     return new PersonSummary(

@@ -20,15 +20,16 @@ import java.util.Optional;
 /// `docs/analysis-cohort.md` gives the source of each threshold.
 final class VitalSignChecks {
   /// The oxygen flow, in litres per minute, at which a result needs review.
-  private static final double MUCH_OXYGEN = 5;
+  private static final double MODERATE_OXYGEN_FLOW = 5;
 
-  private static final double MOST_OXYGEN = 10;
+  private static final double SEVERE_OXYGEN_FLOW = 10;
   private static final int URGENT_NEWS2 = 5;
   private static final int EMERGENCY_NEWS2 = 7;
 
   /// The first of three thresholds for the oxygen desaturation index (ODI), in desaturations per
   /// hour.
   private static final double MILD_ODI = 5;
+
   private static final double MODERATE_ODI = 15;
   private static final double SEVERE_ODI = 30;
   private static final double HOUR_SECONDS = 3600;
@@ -40,7 +41,7 @@ final class VitalSignChecks {
 
   /// The coverage required of occasional measurements. Temperature is not taken on every round, and
   /// a watch measures only now and then.
-  private static final double MIN_OF_OCCASIONAL = 0.5;
+  private static final double MIN_OCCASIONAL_COVERAGE = 0.5;
 
   /// A vital sign that has a value at least this often is considered continuous, and is expected
   /// throughout the recording.
@@ -60,7 +61,7 @@ final class VitalSignChecks {
         .signs()
         .forEach((name, sign) -> {
           new LimitChecks(assessor, name, name, sign).assess();
-          sign.burden().ifPresent(burden -> judgeFalls(name, burden));
+          sign.burden().ifPresent(burden -> judgeDesaturations(name, burden));
           sign.lapses().ifPresent(lapses -> judgeTexts(name, lapses));
           judgeCoverage(name, sign);
         });
@@ -79,8 +80,8 @@ final class VitalSignChecks {
                     .formatted(assessor.words.stretch(frozen))));
     person.news2().ifPresent(this::assess);
     person.zeros().stream().max(Report.Zeros.WORST_LAST).ifPresent(this::judgeZeros);
-    person.together().ifPresent(this::judgeTogether);
-    judgeCharted();
+    person.together().ifPresent(this::judgeCombinedScore);
+    judgeAlarmsAndOxygen();
   }
 
   /// Reports the longest gap, together with all vital signs that share it. It ranks above the
@@ -108,7 +109,7 @@ final class VitalSignChecks {
   }
 
   private void judgeTexts(String name, Report.Lapses lapses) {
-    lapses.words().forEach(word -> findWord(name, name, word));
+    lapses.words().forEach(word -> addAlarmWordFinding(name, name, word));
     lapses
         .unreadable()
         .ifPresent(cell ->
@@ -151,25 +152,30 @@ final class VitalSignChecks {
                     : ", as are the zeros of " + FindingFormatter.list(others)));
       }
       case TOO_LONG -> assessor.addDataProblem(0.9, describe(zeros));
-      case IN_EPISODE -> find(zeros, Severity.MODERATE, 0, "next to abnormal values");
+      case IN_EPISODE -> addZerosFinding(zeros, Severity.MODERATE, 0, "next to abnormal values");
       case BESIDE_ABNORMAL_SIGN ->
-          find(zeros, Severity.MODERATE, 0, "while another sign is abnormal");
+          addZerosFinding(zeros, Severity.MODERATE, 0, "while another sign is abnormal");
       case ONLY_SIGN_STOPS ->
-          find(
+          addZerosFinding(
               zeros,
               Severity.SEVERE,
               0,
               "with no other sign of life: an arrest, or the sensor is off");
-      case IN_SEVERE_EPISODE -> find(zeros, Severity.SEVERE, 0, "next to critical values");
-      case BESIDE_FAILING_SIGN -> find(zeros, Severity.SEVERE, 0, "while another sign is critical");
+      case IN_SEVERE_EPISODE ->
+          addZerosFinding(zeros, Severity.SEVERE, 0, "next to critical values");
+      case BESIDE_FAILING_SIGN ->
+          addZerosFinding(zeros, Severity.SEVERE, 0, "while another sign is critical");
       case OTHER_SIGNS_STOP ->
-          find(zeros, Severity.SEVERE, 0, "as do other signs: an arrest, or all sensors are off");
+          addZerosFinding(
+              zeros, Severity.SEVERE, 0, "as do other signs: an arrest, or all sensors are off");
       case PATIENT_WORSENS ->
-          find(zeros, Severity.SEVERE, ReviewAssessor.MAX_WEIGHT, "which may be an arrest");
+          addZerosFinding(
+              zeros, Severity.SEVERE, ReviewAssessor.MAX_WEIGHT, "which may be an arrest");
     }
   }
 
-  private void find(Report.Zeros zeros, Severity severity, double weight, String evidence) {
+  private void addZerosFinding(
+      Report.Zeros zeros, Severity severity, double weight, String evidence) {
     assessor.addFinding(
         severity,
         weight,
@@ -189,7 +195,7 @@ final class VitalSignChecks {
 
   /// Reports the combined NEWS2 points of several vital signs, but only if they are more severe
   /// than any existing finding.
-  private void judgeTogether(Report.Together found) {
+  private void judgeCombinedScore(Report.Together found) {
     if (!assessor.has(found.severity())) {
       boolean timed =
           person.signs().values().stream().allMatch(sign -> sign.spotChecks().isEmpty());
@@ -208,14 +214,14 @@ final class VitalSignChecks {
     }
   }
 
-  private void judgeCharted() {
-    person.alarm().ifPresent(word -> findWord("An alarm or note", "", word));
+  private void judgeAlarmsAndOxygen() {
+    person.alarm().ifPresent(word -> addAlarmWordFinding("An alarm or note", "", word));
     person
         .oxygen()
-        .filter(most -> most.first().value() >= MUCH_OXYGEN)
+        .filter(most -> most.first().value() >= MODERATE_OXYGEN_FLOW)
         .ifPresent(most ->
             assessor.addFinding(
-                most.first().value() >= MOST_OXYGEN ? Severity.SEVERE : Severity.MODERATE,
+                most.first().value() >= SEVERE_OXYGEN_FLOW ? Severity.SEVERE : Severity.MODERATE,
                 0.5,
                 "SpO2",
                 "Oxygen reaches " + assessor.words.quote(most),
@@ -224,7 +230,7 @@ final class VitalSignChecks {
 
   /// Reports an alarm word found in a cell. A heart rate of 20 is severe, so a word that means a
   /// rate of 0 is severe too.
-  private void findWord(String subject, String sign, Report.Quote word) {
+  private void addAlarmWordFinding(String subject, String sign, Report.Quote word) {
     assessor.addFinding(
         ChartedTexts.namesArrest(word.text()) ? Severity.SEVERE : Severity.MODERATE,
         0.5,
@@ -238,15 +244,15 @@ final class VitalSignChecks {
 
   /// Reports frequent desaturations. In a recording shorter than an hour, the count is not
   /// extrapolated to a full hour for comparison with the thresholds.
-  private void judgeFalls(String name, Burden burden) {
-    double part = Math.min(1, burden.seconds() / HOUR_SECONDS);
+  private void judgeDesaturations(String name, Burden burden) {
+    double fractionOfHour = Math.min(1, burden.seconds() / HOUR_SECONDS);
     double byThree = burden.desaturations3PerHour().orElse(0.0);
     double byFour = burden.desaturations4PerHour().orElse(0.0);
-    boolean deep = byFour * part >= MILD_ODI;
-    if (deep || byThree * part >= MODERATE_ODI) {
+    boolean deep = byFour * fractionOfHour >= MILD_ODI;
+    if (deep || byThree * fractionOfHour >= MODERATE_ODI) {
       double index = deep ? byFour : byThree;
       assessor.addFinding(
-          byFour * part >= SEVERE_ODI ? Severity.SEVERE : Severity.MODERATE,
+          byFour * fractionOfHour >= SEVERE_ODI ? Severity.SEVERE : Severity.MODERATE,
           index / 1000,
           name,
           "%s falls by %s points or more %s times an hour"
@@ -271,7 +277,7 @@ final class VitalSignChecks {
     }
     if (coverage
         < (values.unit().startsWith("°") || assessor.setting == Template.Setting.DAILY_LIFE
-            ? MIN_OF_OCCASIONAL
+            ? MIN_OCCASIONAL_COVERAGE
             : ReviewAssessor.MIN_COVERAGE)) {
       assessor.addDataProblem(
           1 - coverage,
@@ -279,7 +285,7 @@ final class VitalSignChecks {
     } else if (values.count() >= MIN_VALUES && seconds >= MIN_SECONDS) {
       assessor.checked(name, coverage);
     } else {
-      assessor.tooShort(
+      assessor.recordTooShort(
           name
               + " has only "
               + (seconds > 0

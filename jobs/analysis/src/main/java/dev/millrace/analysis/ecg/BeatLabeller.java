@@ -14,29 +14,30 @@ import java.util.function.Consumer;
 /// median of the nearby intervals. Most thresholds are relative to the usual interval: if that is 1
 /// s, shortening by 0.2 gives an interval of 0.8 s.
 final class BeatLabeller {
-  private static final int HELD_BEATS = 24_000;
+  private static final int BUFFERED_BEATS = 24_000;
 
   /// The number of beats of context needed on each side to label a beat.
   private static final int MARGIN_BEATS = TachycardiaRuns.MAX_BEATS + 100;
 
-  private static final int NEARBY = 8;
+  private static final int MEDIAN_RADIUS_BEATS = 8;
 
   /// A beat is early if its interval shortens by a fraction that is this multiple of the jitter
-  /// (the local beat-to-beat variation). The fraction is clamped between `MIN_FALL` and `MAX_FALL`.
+  /// (the local beat-to-beat variation). The fraction is clamped between `MIN_SHORTENING` and
+  /// `MAX_SHORTENING`.
   private static final double TIMES_JITTER = 6;
 
-  private static final double MIN_FALL = 0.1;
-  private static final double MAX_FALL = 0.2;
+  private static final double MIN_SHORTENING = 0.1;
+  private static final double MAX_SHORTENING = 0.2;
 
   /// A beat with an unusual shape needs less evidence to be early: an interval that shortens by
   /// this fraction, or a pause after it.
-  private static final double FALL_OF_OTHER_SHAPE = 0.05;
+  private static final double SHORTENING_WITH_OTHER_SHAPE = 0.05;
 
-  private static final double PAUSE = 1.12;
+  private static final double MIN_PAUSE_RATIO = 1.12;
 
   /// In an irregular rhythm, a beat with an unusual shape counts as early unless its interval
   /// reaches this multiple of the usual one.
-  private static final double LATE = 1.1;
+  private static final double LATE_INTERVAL_RATIO = 1.1;
 
   /// Thresholds for the correlation with the usual P wave. Above `SAME_P`, a beat has the usual P
   /// wave. Below `OTHER_P`, its P wave is absent or different.
@@ -45,11 +46,11 @@ final class BeatLabeller {
   private static final double OTHER_P = 0.5;
 
   /// A beat with a different P wave is early if its interval shortens by this fraction.
-  private static final double FALL_WITH_OTHER_P = 0.07;
+  private static final double SHORTENING_WITH_OTHER_P = 0.07;
 
   /// A beat whose shape deviates this much and which has no P wave is ventricular, even if it is
   /// barely early.
-  private static final double CLEARLY_OTHER = 1.5;
+  private static final double VENTRICULAR_DEVIATION = 1.5;
 
   /// In an irregular rhythm, even normally conducted beats vary in shape. A shape deviation below
   /// this value doesn't make a beat ventricular.
@@ -88,26 +89,26 @@ final class BeatLabeller {
 
   void add(Qrs beat) {
     beats.add(beat);
-    if (beats.size() == HELD_BEATS) {
-      new Series().pass(HELD_BEATS - MARGIN_BEATS);
-      beats.subList(0, HELD_BEATS - 2 * MARGIN_BEATS).clear();
+    if (beats.size() == BUFFERED_BEATS) {
+      new Series().labelAndEmit(BUFFERED_BEATS - MARGIN_BEATS);
+      beats.subList(0, BUFFERED_BEATS - 2 * MARGIN_BEATS).clear();
       first = MARGIN_BEATS;
     }
   }
 
   void finish() {
-    new Series().pass(beats.size());
+    new Series().labelAndEmit(beats.size());
   }
 
   /// The statistics derived from the buffered beats, which are used to label one batch.
   private final class Series {
     private final double[] intervals = beats.stream().mapToDouble(Qrs::intervalSeconds).toArray();
-    private final int[] runs = TachycardiaRuns.lengths(intervals);
-    private final RhythmClassifier classifier = new RhythmClassifier(beats, intervals, runs);
+    private final int[] runLengths = TachycardiaRuns.lengths(intervals);
+    private final RhythmClassifier classifier = new RhythmClassifier(beats, intervals, runLengths);
 
     private final double[] usual = usualIntervals();
 
-    void pass(int end) {
+    void labelAndEmit(int end) {
       for (int i = first; i < end; i++) {
         Qrs beat = beats.get(i);
         Beat.Kind kind = classifier.kind(i);
@@ -119,7 +120,9 @@ final class BeatLabeller {
                 && (kind == Beat.Kind.IRREGULAR || !(intervals[i] >= LONGEST_NN * usual[i]));
         boolean fast =
             label.isEarly()
-                || (runs[i] > 0 && kind == Beat.Kind.REGULAR && !classifier.followsBreathing(i));
+                || (runLengths[i] > 0
+                    && kind == Beat.Kind.REGULAR
+                    && !classifier.followsBreathing(i));
         next.accept(
             new Beat(
                 beat.seconds(),
@@ -143,8 +146,11 @@ final class BeatLabeller {
       double[] means = new double[intervals.length];
       Arrays.setAll(
           means,
-          i -> i == 0 || runs[i] > 2 || runs[i - 1] > 2 ? Double.NaN : (at(i - 1) + at(i)) / 2);
-      return Medians.movingMedian(means, NEARBY);
+          i ->
+              i == 0 || runLengths[i] > 2 || runLengths[i - 1] > 2
+                  ? Double.NaN
+                  : (intervalAt(i - 1) + intervalAt(i)) / 2);
+      return Medians.movingMedian(means, MEDIAN_RADIUS_BEATS);
     }
 
     private BeatLabel label(int i, Beat.Kind kind) {
@@ -159,64 +165,72 @@ final class BeatLabeller {
       if (kind == Beat.Kind.IRREGULAR || classifier.followsBreathing(i)) {
         return BeatLabel.NORMAL;
       }
-      if (runs[i] > MAX_EARLY_RUN) {
+      if (runLengths[i] > MAX_EARLY_RUN) {
         return BeatLabel.OTHER;
       }
-      return runs[i] > 0 || isEarly(i) ? BeatLabel.EARLY : BeatLabel.NORMAL;
+      return runLengths[i] > 0 || isEarly(i) ? BeatLabel.EARLY : BeatLabel.NORMAL;
     }
 
     private boolean isEarlyOfOtherShape(int i, Beat.Kind kind) {
       Qrs beat = beats.get(i);
       // A beat that follows its P wave almost on time is a fusion beat, or is conducted aberrantly.
-      if ((beat.atrialLikeness() > SAME_P && at(i) > (1 - MIN_FALL) * usual[i] && runs[i] == 0)
+      if ((beat.atrialLikeness() > SAME_P
+              && intervalAt(i) > (1 - MIN_SHORTENING) * usual[i]
+              && runLengths[i] == 0)
           || (kind == Beat.Kind.IRREGULAR
-              && beat.deviation() < (at(i) > (1 - MIN_FALL) * usual[i] ? CLEARLY_OTHER : ABERRANT)
+              && beat.deviation()
+                  < (intervalAt(i) > (1 - MIN_SHORTENING) * usual[i]
+                      ? VENTRICULAR_DEVIATION
+                      : ABERRANT)
               && beat.pacing() == Qrs.Pacing.NONE)) {
         return false;
       }
       if (previous == BeatLabel.NORMAL
           && kind == Beat.Kind.REGULAR
-          && beat.deviation() > CLEARLY_OTHER
+          && beat.deviation() > VENTRICULAR_DEVIATION
           && beat.atrialLikeness() < OTHER_P
           && beat.pacing() != Qrs.Pacing.SPIKE
-          && at(i) < LATE * usual[i]) {
+          && intervalAt(i) < LATE_INTERVAL_RATIO * usual[i]) {
         return true;
       }
       double expected =
           previous == BeatLabel.EARLY_OTHER_SHAPE ? Math.max(usual[i], lastUsual) : usual[i];
-      return runs[i] > 0
-          || at(i) <= (1 - FALL_OF_OTHER_SHAPE) * expected
-          || (at(i) < LATE * usual[i]
-              && (kind == Beat.Kind.IRREGULAR || at(i + 1) >= PAUSE * at(i)));
+      return runLengths[i] > 0
+          || intervalAt(i) <= (1 - SHORTENING_WITH_OTHER_SHAPE) * expected
+          || (intervalAt(i) < LATE_INTERVAL_RATIO * usual[i]
+              && (kind == Beat.Kind.IRREGULAR
+                  || intervalAt(i + 1) >= MIN_PAUSE_RATIO * intervalAt(i)));
     }
 
     /// Whether a beat with the usual shape is early. Breathing also shortens the intervals, but
     /// gradually and without a pause afterward.
     private boolean isEarly(int i) {
       double fall = TIMES_JITTER * classifier.jitter(i);
-      double share = 1 - (fall < MAX_FALL ? Math.max(MIN_FALL, fall) : MAX_FALL);
-      boolean sudden = !(at(i) > share * at(i - 1));
-      boolean pause = !(at(i) > share * at(i + 1));
-      if (at(i) <= (1 - MAX_FALL) * usual[i]) {
+      double share = 1 - (fall < MAX_SHORTENING ? Math.max(MIN_SHORTENING, fall) : MAX_SHORTENING);
+      boolean sudden = !(intervalAt(i) > share * intervalAt(i - 1));
+      boolean pause = !(intervalAt(i) > share * intervalAt(i + 1));
+      if (intervalAt(i) <= (1 - MAX_SHORTENING) * usual[i]) {
 
         boolean interpolated =
-            previous != BeatLabel.NORMAL && at(i - 1) + at(i) < INTERPOLATED * usual[i];
+            previous != BeatLabel.NORMAL
+                && intervalAt(i - 1) + intervalAt(i) < INTERPOLATED * usual[i];
         return !interpolated && (sudden || previous.isEarly());
       }
-      if (previous == BeatLabel.EARLY && at(i) <= STILL_EARLY * usual[i]) {
+      if (previous == BeatLabel.EARLY && intervalAt(i) <= STILL_EARLY * usual[i]) {
         return true;
       }
-      return (sudden && pause && at(i) <= (1 - MIN_FALL) * usual[i])
+      return (sudden && pause && intervalAt(i) <= (1 - MIN_SHORTENING) * usual[i])
           || (hasOtherP(i)
-              && at(i) <= (1 - FALL_WITH_OTHER_P) * Math.min(usual[i], at(i - 1))
-              && at(i + 1) >= PAUSE * at(i));
+              && intervalAt(i)
+                  <= (1 - SHORTENING_WITH_OTHER_P) * Math.min(usual[i], intervalAt(i - 1))
+              && intervalAt(i + 1) >= MIN_PAUSE_RATIO * intervalAt(i));
     }
 
     private boolean hasOtherP(int i) {
       return classifier.atrialLikeness(i) > SAME_P && beats.get(i).atrialLikeness() < OTHER_P;
     }
 
-    private double at(int i) {
+    private double intervalAt(int i) {
       return i >= 0 && i < intervals.length ? intervals[i] : Double.NaN;
     }
   }

@@ -11,7 +11,7 @@ public final class EcgProbe {
   private static final int MIN_BEATS = 3;
   private static final double LOWEST_RATE = 30;
   private static final double HIGHEST_RATE = 170;
-  private static final double MIN_SHARE = 0.6;
+  private static final double MIN_CLEAR_BEAT_SHARE = 0.6;
   private static final double PEAK_SECONDS = 0.06;
 
   /// The minimum number of distinct sample values, which rules out a train of trigger pulses.
@@ -34,12 +34,12 @@ public final class EcgProbe {
       finder.add(new double[] {sample});
     }
     double minutes = finder.finish() / 60;
-    long clear =
+    long clearBeats =
         beats.stream()
             .filter(beat -> !beat.noisy() && beat.pacing() != Qrs.Pacing.WIDE)
             .filter(beat -> isPeak(samples, hertz, beat.seconds()))
             .count();
-    return clear >= Math.max(MIN_BEATS, MIN_SHARE * beats.size())
+    return clearBeats >= Math.max(MIN_BEATS, MIN_CLEAR_BEAT_SHARE * beats.size())
         && beats.size() >= LOWEST_RATE * minutes
         && beats.size() <= HIGHEST_RATE * minutes;
   }

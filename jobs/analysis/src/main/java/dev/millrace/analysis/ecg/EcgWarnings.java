@@ -9,11 +9,11 @@ import java.util.Optional;
 /// Generates warnings that explain why the statistics of an ECG may be wrong. The part of each
 /// warning before its colon makes sense on its own.
 public final class EcgWarnings {
-  private static final double MIN_USABLE = 0.97;
-  private static final double MAX_LEFT_OUT = 0.2;
+  private static final double MIN_USABLE_SHARE = 0.97;
+  private static final double MAX_EXCLUDED_SHARE = 0.2;
 
   /// Below this fraction, irregular or paced beats are excluded without a warning.
-  private static final double NOTABLE = 0.03;
+  private static final double NOTABLE_SHARE = 0.03;
 
   /// A mean heart rate outside these bounds suggests a wrong sampling rate or miscounted beats.
   private static final double LOWEST_RATE = 42;
@@ -49,7 +49,7 @@ public final class EcgWarnings {
       warnings.add("no beats were found in " + leads + ": the template can name another lead");
       return warnings;
     }
-    if (quality.usableShare() < MIN_USABLE) {
+    if (quality.usableShare() < MIN_USABLE_SHARE) {
       warnings.add(
           "only %s of the ECG is usable: the rest is noisy or has no signal, so beats may be missing or false"
               .formatted(percent(quality.usableShare())));
@@ -58,12 +58,12 @@ public final class EcgWarnings {
         mostlyRegular
             ? "these stretches are left out of the variability"
             : "the variability includes these beats, so do not compare it with that of a normal rhythm";
-    if (quality.irregularShare() >= NOTABLE) {
+    if (quality.irregularShare() >= NOTABLE_SHARE) {
       warnings.add(
           "the rhythm is too irregular for early beats and variability in %s of the beats: %s"
               .formatted(percent(quality.irregularShare()), effect));
     }
-    if (quality.pacedShare() >= NOTABLE) {
+    if (quality.pacedShare() >= NOTABLE_SHARE) {
       warnings.add(
           "the rhythm seems to be paced in %s of the beats: early beats and variability do not describe the heart there; %s"
               .formatted(percent(quality.pacedShare()), effect));
@@ -73,7 +73,7 @@ public final class EcgWarnings {
           "the ECG has %s %s of three or more fast beats: they are left out of the variability"
               .formatted(quality.fastRuns(), quality.fastRuns() == 1 ? "run" : "runs"));
     }
-    if (quality.leftOutShare() > MAX_LEFT_OUT) {
+    if (quality.leftOutShare() > MAX_EXCLUDED_SHARE) {
       warnings.add(
           "%s of the intervals are left out of the variability: it rests on few beats, and other waves may have been counted as beats; look at the chart"
               .formatted(percent(quality.leftOutShare())));
@@ -91,7 +91,7 @@ public final class EcgWarnings {
   /// statistic reflects this uncertainty, so the warning itself prevents the result from being
   /// judged normal.
   static Optional<String> ofDoubtfulWaves(long waves, EcgSummary ecg) {
-    if (waves <= 0 || (double) waves < NOTABLE * (double) ecg.beats()) {
+    if (waves <= 0 || (double) waves < NOTABLE_SHARE * (double) ecg.beats()) {
       return Optional.empty();
     }
     return Optional.of(

@@ -15,7 +15,7 @@ final class FibrillationDetector {
   private static final int PAIRS = WINDOW * (WINDOW - 1) / 2;
   private static final double DIFFERENT_SECONDS = 0.03;
   private static final double SMOOTHING = 0.02;
-  private static final double BIGEMINY = 2e-4;
+  private static final double BIGEMINY_THRESHOLD = 2e-4;
   private static final double THRESHOLD = 0.725;
 
   private FibrillationDetector() {}
@@ -32,7 +32,7 @@ final class FibrillationDetector {
     double[] raw = IntStream.of(beats).mapToDouble(i -> intervals[i]).toArray();
     double[] filtered = Medians.movingMedian(raw, 1);
     double[] differing = new double[raw.length];
-    double[] changed = new double[raw.length];
+    double[] changeByFilter = new double[raw.length];
     for (int n = 0; n < raw.length; n++) {
       int from = Math.clamp(n - WINDOW / 2, 0, raw.length - WINDOW);
       double sum = 0;
@@ -44,13 +44,14 @@ final class FibrillationDetector {
           differing[n] += Math.abs(filtered[i] - filtered[j]) > DIFFERENT_SECONDS ? 1.0 / PAIRS : 0;
         }
       }
-      changed[n] = change * change / (sum * sum);
+      changeByFilter[n] = change * change / (sum * sum);
     }
     smooth(differing);
-    smooth(changed);
+    smooth(changeByFilter);
     smooth(raw);
     for (int n = 0; n < raw.length; n++) {
-      found[beats[n]] = changed[n] >= BIGEMINY && differing[n] / raw[n] > THRESHOLD;
+      found[beats[n]] =
+          changeByFilter[n] >= BIGEMINY_THRESHOLD && differing[n] / raw[n] > THRESHOLD;
     }
     return found;
   }

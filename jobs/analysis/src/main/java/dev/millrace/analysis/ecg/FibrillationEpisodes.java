@@ -19,7 +19,7 @@ final class FibrillationEpisodes {
 
   private static final int MAX_LISTED = 100;
 
-  private final DoubleFunction<String> clock;
+  private final DoubleFunction<String> timeFormatter;
   private final List<Report.Stretch> longest = new ArrayList<>();
   private long episodes;
   private double seconds;
@@ -28,19 +28,19 @@ final class FibrillationEpisodes {
 
   /// The undecided time since the last beat that was neither undecided nor in fibrillation. It is
   /// added to the total only if it reaches `MIN_SECONDS`.
-  private double pendingSeconds;
+  private double pendingUndecidedSeconds;
 
   private double fromSeconds = Double.NaN;
   private double toSeconds = Double.NaN;
 
-  FibrillationEpisodes(DoubleFunction<String> clock) {
-    this.clock = clock;
+  FibrillationEpisodes(DoubleFunction<String> timeFormatter) {
+    this.timeFormatter = timeFormatter;
   }
 
   void add(Beat beat) {
     observedSeconds += beat.intervalSeconds() > 0 ? beat.intervalSeconds() : 0;
     if (beat.undecided()) {
-      pendingSeconds += beat.intervalSeconds() > 0 ? beat.intervalSeconds() : 0;
+      pendingUndecidedSeconds += beat.intervalSeconds() > 0 ? beat.intervalSeconds() : 0;
     } else if (!beat.fibrillating()) {
       endUndecided();
     }
@@ -54,8 +54,8 @@ final class FibrillationEpisodes {
   }
 
   private void endUndecided() {
-    undecidedSeconds += pendingSeconds >= MIN_SECONDS ? pendingSeconds : 0;
-    pendingSeconds = 0;
+    undecidedSeconds += pendingUndecidedSeconds >= MIN_SECONDS ? pendingUndecidedSeconds : 0;
+    pendingUndecidedSeconds = 0;
   }
 
   private void endEpisode(boolean untilEnd) {
@@ -64,7 +64,7 @@ final class FibrillationEpisodes {
       seconds += toSeconds - fromSeconds;
       longest.add(
           new Report.Stretch(
-              new Report.Point(0, fromSeconds, clock.apply(fromSeconds)),
+              new Report.Point(0, fromSeconds, timeFormatter.apply(fromSeconds)),
               Figures.round(toSeconds - fromSeconds),
               untilEnd));
       longest.sort(Comparator.comparingDouble(one -> -one.seconds()));

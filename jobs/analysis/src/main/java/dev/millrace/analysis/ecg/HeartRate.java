@@ -15,26 +15,29 @@ import java.util.function.DoubleFunction;
 /// median over 11 seconds then removes the effects of breathing and of falsely detected beats,
 /// without shifting the start or end of a run of fast beats.
 final class HeartRate {
-  private static final int REACH = 5;
+  private static final int MEDIAN_RADIUS_SECONDS = 5;
 
   private final DerivedSign sign;
-  private final double[] rates = new double[2 * REACH + 1];
+  private final double[] rates = new double[2 * MEDIAN_RADIUS_SECONDS + 1];
   private double lastInterval = Double.NaN;
   private long nextSecond = Long.MIN_VALUE;
 
   /// The number of seconds since the last gap.
-  private long count;
+  private long secondsSinceGap;
 
-  HeartRate(Template template, DoubleFunction<String> clock) {
+  HeartRate(Template template, DoubleFunction<String> timeFormatter) {
     Column rules =
         template
-            .listed("HR")
-            .or(() -> template.listed("PULSE"))
+            .findByNameOrAlias("HR")
+            .or(() -> template.findByNameOrAlias("PULSE"))
             .filter(Column::hasLimits)
-            .or(() -> BuiltIn.named(template.setting().template()).flatMap(it -> it.listed("HR")))
+            .or(() ->
+                BuiltIn.named(template.setting().template())
+                    .flatMap(it -> it.findByNameOrAlias("HR")))
             .orElseThrow();
     this.sign =
-        new DerivedSign(rules.as("Heart rate", rules.unit(), limit -> limit), template, clock);
+        new DerivedSign(
+            rules.as("Heart rate", rules.unit(), limit -> limit), template, timeFormatter);
   }
 
   void add(Beat beat) throws IOException {
@@ -42,37 +45,44 @@ final class HeartRate {
     if (interval > 0) {
       double rate = Math.rint(lastInterval > 0 ? 120 / (lastInterval + interval) : 60 / interval);
       nextSecond =
-          count > 0
+          secondsSinceGap > 0
               ? nextSecond
               : Math.max(nextSecond, (long) Math.ceil(beat.seconds() - interval));
       for (; nextSecond < beat.seconds(); nextSecond++) {
-        rates[(int) (count++ % rates.length)] = rate;
-        if (count >= rates.length) {
-          pass(nextSecond - (count == rates.length ? 2 * REACH : REACH), nextSecond - REACH + 1);
+        rates[(int) (secondsSinceGap++ % rates.length)] = rate;
+        if (secondsSinceGap >= rates.length) {
+          emitMedian(
+              nextSecond
+                  - (secondsSinceGap == rates.length
+                      ? 2 * MEDIAN_RADIUS_SECONDS
+                      : MEDIAN_RADIUS_SECONDS),
+              nextSecond - MEDIAN_RADIUS_SECONDS + 1);
         }
       }
     } else {
-      endStretch();
+      flushBeforeGap();
     }
     lastInterval = interval;
   }
 
-  private void endStretch() throws IOException {
-    if (count > REACH) {
-      pass(nextSecond - (count < rates.length ? count : REACH), nextSecond);
+  private void flushBeforeGap() throws IOException {
+    if (secondsSinceGap > MEDIAN_RADIUS_SECONDS) {
+      emitMedian(
+          nextSecond - (secondsSinceGap < rates.length ? secondsSinceGap : MEDIAN_RADIUS_SECONDS),
+          nextSecond);
     }
-    count = 0;
+    secondsSinceGap = 0;
   }
 
-  private void pass(long fromSecond, long toSecond) throws IOException {
-    double median = Medians.of(rates, 0, (int) Math.min(count, rates.length));
+  private void emitMedian(long fromSecond, long toSecond) throws IOException {
+    double median = Medians.of(rates, 0, (int) Math.min(secondsSinceGap, rates.length));
     for (long second = fromSecond; second < toSecond; second++) {
       sign.add((double) second, median);
     }
   }
 
   Report.Sign finish(double seconds) throws IOException {
-    endStretch();
+    flushBeforeGap();
     return sign.finish(seconds);
   }
 }

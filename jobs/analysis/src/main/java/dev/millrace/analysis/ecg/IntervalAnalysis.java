@@ -20,7 +20,7 @@ public final class IntervalAnalysis {
   private static final Set<Double> CODES = Set.of(65_535.0, 99_999.0);
 
   /// Beats are missing when the stated time is this far ahead of the sum of the intervals.
-  private static final double HOLE_SECONDS = 0.3;
+  private static final double MIN_GAP_SECONDS = 0.3;
 
   private final RhythmResults results;
 
@@ -28,11 +28,11 @@ public final class IntervalAnalysis {
   private double lastSeconds;
 
   /// The time at which the next interval begins, assuming that no beats are missing from the list.
-  private double dueSeconds;
+  private double nextStartSeconds;
 
-  private boolean begun;
-  private boolean broken = true;
-  private boolean wholeSeconds = true;
+  private boolean hasFirstBeat;
+  private boolean seriesInterrupted = true;
+  private boolean timesAreWholeSeconds = true;
 
   /// @param clock formats seconds since the start as a time in the recording
   public IntervalAnalysis(
@@ -50,37 +50,38 @@ public final class IntervalAnalysis {
   public void add(double millis) throws IOException {
     double interval = CODES.contains(millis) ? Double.NaN : millis / 1000;
     if (!(interval >= SHORTEST_SECONDS && interval <= LONGEST_SECONDS)) {
-      dueSeconds += interval > 0 && interval <= LONGEST_SECONDS ? interval : 0;
-      broken = true;
+      nextStartSeconds += interval > 0 && interval <= LONGEST_SECONDS ? interval : 0;
+      seriesInterrupted = true;
       return;
     }
-    if (broken) {
-      if (begun || dueSeconds > UsableSignalTracker.LONGEST_INTERVAL_SECONDS) {
-        results.listener().gap(lastSeconds, dueSeconds, "missing");
+    if (seriesInterrupted) {
+      if (hasFirstBeat || nextStartSeconds > UsableSignalTracker.LONGEST_INTERVAL_SECONDS) {
+        results.listener().gap(lastSeconds, nextStartSeconds, "missing");
       }
-      results.listener().beat(Qrs.timed(dueSeconds, Double.NaN));
+      results.listener().beat(Qrs.timed(nextStartSeconds, Double.NaN));
     }
-    dueSeconds += interval;
-    lastSeconds = dueSeconds;
-    begun = true;
-    broken = false;
+    nextStartSeconds += interval;
+    lastSeconds = nextStartSeconds;
+    hasFirstBeat = true;
+    seriesInterrupted = false;
     results.listener().beat(Qrs.timed(lastSeconds, interval));
     results.flush();
   }
 
   /// Adds an interval with the time at which it ends. That time may be rounded to whole seconds.
   public void add(double seconds, double millis) throws IOException {
-    wholeSeconds &= seconds == Math.rint(seconds);
+    timesAreWholeSeconds &= seconds == Math.rint(seconds);
     double start = seconds - millis / 1000;
-    boolean hole = start - dueSeconds > HOLE_SECONDS + (wholeSeconds ? 1 : 0);
-    if (millis > 0 && (hole || !begun)) {
-      dueSeconds = start;
-      broken = true;
+    boolean beatsAreMissing =
+        start - nextStartSeconds > MIN_GAP_SECONDS + (timesAreWholeSeconds ? 1 : 0);
+    if (millis > 0 && (beatsAreMissing || !hasFirstBeat)) {
+      nextStartSeconds = start;
+      seriesInterrupted = true;
     }
     add(millis);
   }
 
   public void finish() throws IOException {
-    results.finish(Math.max(0, dueSeconds));
+    results.finish(Math.max(0, nextStartSeconds));
   }
 }

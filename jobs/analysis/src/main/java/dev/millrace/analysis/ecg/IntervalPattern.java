@@ -9,11 +9,11 @@ package dev.millrace.analysis.ecg;
 /// lag 5. Unlike an autocorrelation, these figures hardly react to a change in the mean rate.
 final class IntervalPattern {
   private static final int MAX_LAG = 8;
-  private static final int WIDE_REACH = 64;
+  private static final int WIDE_WINDOW_RADIUS = 64;
 
   /// The number of beats on each side in the narrow window. A pattern must show there as well as in
   /// the wide window, so that a pattern nearby can't hide a brief episode of fibrillation.
-  private static final int NARROW_REACH = 20;
+  private static final int NARROW_WINDOW_RADIUS = 20;
 
   /// The ratio of lag 2 to lag 1 above which intervals are considered smooth. Sustained
   /// fibrillation stays below it.
@@ -25,7 +25,7 @@ final class IntervalPattern {
 
   /// A ratio must pass its threshold by a margin, to rule out chance. The margin is this factor
   /// divided by the square root of the number of intervals in the window.
-  private static final double CHANCE = 1.7;
+  private static final double CHANCE_MARGIN_FACTOR = 1.7;
 
   /// The cumulative sums of the differences, indexed by lag.
   private final double[][] sums;
@@ -56,25 +56,25 @@ final class IntervalPattern {
 
   /// Whether the intervals rise and fall gradually, as in respiratory sinus arrhythmia.
   boolean isSmooth(int beat) {
-    return smoothness(beat, WIDE_REACH) > SMOOTH_RATIO + margin(beat)
-        && smoothness(beat, NARROW_REACH) > SMOOTH_RATIO;
+    return smoothness(beat, WIDE_WINDOW_RADIUS) > SMOOTH_RATIO + margin(beat)
+        && smoothness(beat, NARROW_WINDOW_RADIUS) > SMOOTH_RATIO;
   }
 
   /// Whether the intervals repeat every few beats, as with fast breathing or trigeminy.
   boolean isPeriodic(int beat) {
-    return bestLagRatio(beat, WIDE_REACH) < PERIODIC_RATIO - margin(beat)
-        && bestLagRatio(beat, NARROW_REACH) < PERIODIC_RATIO - margin(beat) / 2;
+    return bestLagRatio(beat, WIDE_WINDOW_RADIUS) < PERIODIC_RATIO - margin(beat)
+        && bestLagRatio(beat, NARROW_WINDOW_RADIUS) < PERIODIC_RATIO - margin(beat) / 2;
   }
 
-  private double smoothness(int beat, int reach) {
-    return mean(2, beat, reach) / mean(1, beat, reach);
+  private double smoothness(int beat, int radius) {
+    return mean(2, beat, radius) / mean(1, beat, radius);
   }
 
-  private double bestLagRatio(int beat, int reach) {
+  private double bestLagRatio(int beat, int radius) {
     double least = Double.POSITIVE_INFINITY;
     double total = 0;
     for (int lag = 1; lag <= MAX_LAG; lag++) {
-      double mean = mean(lag, beat, reach);
+      double mean = mean(lag, beat, radius);
       least = Math.min(least, mean);
       total += mean;
     }
@@ -82,19 +82,20 @@ final class IntervalPattern {
   }
 
   private double margin(int beat) {
-    int end = end(beat, WIDE_REACH);
-    return CHANCE / Math.sqrt(counts[1][end] - counts[1][Math.max(0, end - 2 * WIDE_REACH)]);
+    int end = end(beat, WIDE_WINDOW_RADIUS);
+    return CHANCE_MARGIN_FACTOR
+        / Math.sqrt(counts[1][end] - counts[1][Math.max(0, end - 2 * WIDE_WINDOW_RADIUS)]);
   }
 
-  private double mean(int lag, int beat, int reach) {
-    int end = end(beat, reach);
-    int from = Math.max(0, end - 2 * reach);
+  private double mean(int lag, int beat, int radius) {
+    int end = end(beat, radius);
+    int from = Math.max(0, end - 2 * radius);
     return (sums[lag][end] - sums[lag][from]) / (counts[lag][end] - counts[lag][from]);
   }
 
   /// Returns the end of the window around a beat. A window that would cross either end of the
   /// series is shifted inside it.
-  private int end(int beat, int reach) {
-    return Math.min(counts[1].length - 1, Math.max(beat, reach) + reach);
+  private int end(int beat, int radius) {
+    return Math.min(counts[1].length - 1, Math.max(beat, radius) + radius);
   }
 }

@@ -14,7 +14,7 @@ import java.util.function.DoubleFunction;
 /// then by no beats from 106 s to 112 s. This is reported as one episode of 12 seconds. Five
 /// consecutive ordinary beats end the episode, and any later oscillation is measured separately.
 final class LongestOscillation {
-  private static final double FASTEST_SECONDS = 0.33;
+  private static final double MIN_ORDINARY_INTERVAL_SECONDS = 0.33;
 
   /// A stretch without any regular oscillation still counts if it lasts this long, includes a
   /// period without beats, and has at least `MIN_ODD_BEATS` abnormal beats.
@@ -25,10 +25,10 @@ final class LongestOscillation {
   /// This many consecutive ordinary beats end an episode. A beat in noise counts as half a beat.
   private static final int ORDINARY_BEATS = 5;
 
-  private double ordinary = ORDINARY_BEATS;
+  private double ordinaryBeats = ORDINARY_BEATS;
   private double fromSeconds;
   private boolean oscillates;
-  private int odd;
+  private int abnormalBeats;
   private boolean hasGap;
   private double longestFrom;
   private double longestTo;
@@ -36,52 +36,53 @@ final class LongestOscillation {
   /// Adds a beat, which either extends the current episode or counts towards ending it. A beat in
   /// noise extends the episode if it is too fast, or if it has an unfamiliar shape during an
   /// episode. A clean beat can only extend an episode that already includes a period without beats.
-  void beat(Qrs beat) {
-    boolean fast = beat.intervalSeconds() < FASTEST_SECONDS;
-    boolean open = ordinary < ORDINARY_BEATS;
+  void addBeat(Qrs beat) {
+    boolean fast = beat.intervalSeconds() < MIN_ORDINARY_INTERVAL_SECONDS;
+    boolean inEpisode = ordinaryBeats < ORDINARY_BEATS;
     if (beat.noisy()
-        ? fast || (open && beat.hasOtherShape())
-        : open && hasGap && (fast || (beat.hasOtherShape() && ordinary == 0))) {
+        ? fast || (inEpisode && beat.hasOtherShape())
+        : inEpisode && hasGap && (fast || (beat.hasOtherShape() && ordinaryBeats == 0))) {
       extend(beat.seconds(), beat.seconds(), false);
     } else {
-      ordinary += beat.noisy() ? 0.5 : 1;
+      ordinaryBeats += beat.noisy() ? 0.5 : 1;
     }
   }
 
   /// Adds a stretch without beats.
   void gap(double from, double to, String reason) {
-    boolean even = reason.equals(QrsFinder.OSCILLATION);
-    if (even || reason.equals(UsableSignalTracker.NO_BEATS)) {
-      extend(from, to, even);
+    boolean isRegularOscillation = reason.equals(QrsFinder.OSCILLATION);
+    if (isRegularOscillation || reason.equals(UsableSignalTracker.NO_BEATS)) {
+      extend(from, to, isRegularOscillation);
       hasGap = true;
     } else if (to - from > 2 * UsableSignalTracker.LONGEST_INTERVAL_SECONDS) {
-      ordinary = ORDINARY_BEATS;
+      ordinaryBeats = ORDINARY_BEATS;
     }
   }
 
-  private void extend(double from, double to, boolean even) {
-    if (ordinary >= ORDINARY_BEATS) {
+  private void extend(double from, double to, boolean isRegularOscillation) {
+    if (ordinaryBeats >= ORDINARY_BEATS) {
       fromSeconds = from;
       oscillates = false;
-      odd = 0;
+      abnormalBeats = 0;
       hasGap = false;
     }
-    odd++;
-    ordinary = 0;
-    oscillates |= even;
-    if ((oscillates || (hasGap && odd >= MIN_ODD_BEATS && to - fromSeconds >= UNEVEN_SECONDS))
+    abnormalBeats++;
+    ordinaryBeats = 0;
+    oscillates |= isRegularOscillation;
+    if ((oscillates
+            || (hasGap && abnormalBeats >= MIN_ODD_BEATS && to - fromSeconds >= UNEVEN_SECONDS))
         && to - fromSeconds > longestTo - longestFrom) {
       longestFrom = fromSeconds;
       longestTo = to;
     }
   }
 
-  Optional<Report.Stretch> finish(DoubleFunction<String> clock, double endSeconds) {
+  Optional<Report.Stretch> finish(DoubleFunction<String> timeFormatter, double endSeconds) {
     double from = Figures.round(longestFrom);
     return longestTo > longestFrom
         ? Optional.of(
             new Report.Stretch(
-                new Report.Point(0, from, clock.apply(from)),
+                new Report.Point(0, from, timeFormatter.apply(from)),
                 Figures.round(longestTo - longestFrom),
                 longestTo > endSeconds - 2))
         : Optional.empty();

@@ -15,12 +15,12 @@ import java.util.stream.IntStream;
 /// if its two intervals differ far more than the other intervals nearby do. This ratio is the
 /// pair's *contrast*.
 final class PrematurePairs {
-  private static final int USUAL_REACH = 8;
-  private static final int SCATTER_REACH = 12;
+  private static final int MEDIAN_WINDOW_RADIUS = 8;
+  private static final int SCATTER_WINDOW_RADIUS = 12;
 
   /// A premature interval is shorter than this fraction of both the local median interval and the
   /// preceding interval.
-  private static final double SHORT = 0.87;
+  private static final double MAX_PREMATURE_RATIO = 0.87;
 
   /// The mean of a pair may differ from the usual interval by this share, because of breathing.
   private static final double TOLERANCE = 0.2;
@@ -30,7 +30,7 @@ final class PrematurePairs {
   private static final double MIN_CONTRAST = 4;
 
   private static final double CLEAR_CONTRAST = 7;
-  private static final int FREQUENT = 4;
+  private static final int MIN_FREQUENT_PAIRS = 4;
   private static final int FREQUENT_BEATS = 80;
 
   /// @param index the index of the short interval
@@ -51,7 +51,7 @@ final class PrematurePairs {
     Arrays.setAll(
         steps,
         i -> i == 0 ? Double.NaN : Math.abs(intervals[others[i]] - intervals[others[i - 1]]));
-    double[] scatter = Medians.movingMedian(steps, SCATTER_REACH);
+    double[] scatter = Medians.movingMedian(steps, SCATTER_WINDOW_RADIUS);
     List<Pair> pairs = new ArrayList<>();
     for (int i = 0, next = 0; i < intervals.length && others.length > 0; i += paired[i] ? 2 : 1) {
       while (next + 1 < others.length && others[next] < i) {
@@ -74,29 +74,31 @@ final class PrematurePairs {
 
   private static boolean isFrequent(List<Pair> pairs, int pair) {
     return IntStream.rangeClosed(
-            Math.max(0, pair - FREQUENT + 1), Math.min(pair, pairs.size() - FREQUENT))
+            Math.max(0, pair - MIN_FREQUENT_PAIRS + 1),
+            Math.min(pair, pairs.size() - MIN_FREQUENT_PAIRS))
         .anyMatch(first ->
-            pairs.get(first + FREQUENT - 1).index - pairs.get(first).index <= FREQUENT_BEATS);
+            pairs.get(first + MIN_FREQUENT_PAIRS - 1).index - pairs.get(first).index
+                <= FREQUENT_BEATS);
   }
 
   /// Returns the higher scatter of the two sides of an interval, because at the start or end of a
   /// fibrillation it is high on one side only.
   private static double highestNear(double[] scatter, int index) {
     return Math.max(
-        scatter[Math.max(0, index - SCATTER_REACH)],
-        scatter[Math.min(scatter.length - 1, index + SCATTER_REACH)]);
+        scatter[Math.max(0, index - SCATTER_WINDOW_RADIUS)],
+        scatter[Math.min(scatter.length - 1, index + SCATTER_WINDOW_RADIUS)]);
   }
 
   private static boolean[] candidates(double[] intervals) {
     double[] means = new double[intervals.length];
     Arrays.setAll(
         means, i -> i + 1 < means.length ? (intervals[i] + intervals[i + 1]) / 2 : Double.NaN);
-    double[] usual = Medians.movingMedian(means, USUAL_REACH);
+    double[] usual = Medians.movingMedian(means, MEDIAN_WINDOW_RADIUS);
     boolean[] paired = new boolean[intervals.length];
     for (int i = 1; i + 1 < intervals.length; i++) {
       if (!paired[i]
-          && intervals[i] < SHORT * Math.min(usual[i], intervals[i - 1])
-          && intervals[i] < SHORT * means[i]
+          && intervals[i] < MAX_PREMATURE_RATIO * Math.min(usual[i], intervals[i - 1])
+          && intervals[i] < MAX_PREMATURE_RATIO * means[i]
           && Math.abs(means[i] / usual[i] - 1) < TOLERANCE) {
         paired[i] = true;
         paired[i + 1] = true;

@@ -13,8 +13,8 @@ import java.util.Map;
 final class Rhythm {
   private static final int RUN_BEATS = 3;
 
-  private final HeartRateVariability regular = new HeartRateVariability();
-  private final HeartRateVariability all = new HeartRateVariability();
+  private final HeartRateVariability regularVariability = new HeartRateVariability();
+  private final HeartRateVariability overallVariability = new HeartRateVariability();
   private final DoubleSummaryStatistics millis = new DoubleSummaryStatistics();
   private final Map<Beat.Kind, Long> kinds = new EnumMap<>(Beat.Kind.class);
   private long beats;
@@ -43,12 +43,12 @@ final class Rhythm {
     if (!Double.isNaN(beat.intervalSeconds())) {
       millis.accept(1000 * beat.intervalSeconds());
     }
-    addTo(all, beat, beat.normalInterval());
-    addTo(regular, beat, beat.normalInterval() && beat.rhythm() == Beat.Kind.REGULAR);
+    addTo(overallVariability, beat, beat.normalInterval());
+    addTo(regularVariability, beat, beat.normalInterval() && beat.rhythm() == Beat.Kind.REGULAR);
   }
 
-  private static void addTo(HeartRateVariability variability, Beat beat, boolean counts) {
-    if (counts) {
+  private static void addTo(HeartRateVariability variability, Beat beat, boolean included) {
+    if (included) {
       variability.add(beat.seconds(), 1000 * beat.intervalSeconds());
     } else if (Double.isNaN(beat.intervalSeconds())) {
       variability.gap();
@@ -93,7 +93,7 @@ final class Rhythm {
   }
 
   EcgSummary.Variability variability() {
-    return (isMostlyRegular() ? regular : all).finish();
+    return (isMostlyRegular() ? regularVariability : overallVariability).finish();
   }
 
   /// The share of the RR intervals that are not part of the variability.

@@ -16,7 +16,7 @@ import java.util.stream.IntStream;
 /// premature, noisy or a pause.
 final class RhythmClassifier {
   private static final int LAGS = 3;
-  private static final int REACH = 20;
+  private static final int WINDOW_RADIUS = 20;
 
   /// A sequence of beats is irregular if its jitter reaches `JITTER`, or the lower
   /// `JITTER_WITHOUT_P` when it has no steady P waves.
@@ -39,12 +39,12 @@ final class RhythmClassifier {
 
   /// An interval of at least this multiple of the median is a pause, and is excluded from the
   /// jitter.
-  private static final double PAUSE = 1.9;
+  private static final double PAUSE_RATIO = 1.9;
 
   /// Wide beats are considered paced if their intervals stay this close to a constant.
   private static final double TIMER_SECONDS = 0.002;
 
-  private static final int PACED_REACH = 4;
+  private static final int PACED_WINDOW_RADIUS = 4;
 
   /// Below this jitter, a rhythm is a steady one with early beats, and not atrial fibrillation.
   private static final double MIN_FIBRILLATION_JITTER = 0.02;
@@ -67,7 +67,7 @@ final class RhythmClassifier {
 
   private final double[] medians;
   private final double[] jitter;
-  private final double[] atrial;
+  private final double[] pWaveCorrelation;
   private final boolean[] irregular;
   private final boolean[] breathing;
   private final boolean[] fibrillating;
@@ -77,14 +77,14 @@ final class RhythmClassifier {
   /// @param runs the result of [TachycardiaRuns#lengths]
   RhythmClassifier(List<Qrs> beats, double[] intervals, int[] runs) {
     this.beats = beats;
-    this.medians = Medians.movingMedian(intervals, REACH);
+    this.medians = Medians.movingMedian(intervals, WINDOW_RADIUS);
     this.premature =
         beats.stream().allMatch(beat -> Double.isNaN(beat.atrialLikeness()))
             ? PrematurePairs.find(intervals)
             : new boolean[intervals.length];
     int[] plain = IntStream.range(1, beats.size()).filter(this::endsPlainInterval).toArray();
     this.jitter = localMedians(plain, jitters(plain, intervals));
-    this.atrial =
+    this.pWaveCorrelation =
         localMedians(
             plain, Arrays.stream(plain).mapToDouble(i -> beats.get(i).atrialLikeness()).toArray());
     this.irregular = findIrregular();
@@ -99,7 +99,7 @@ final class RhythmClassifier {
             : pattern;
     this.breathing = new boolean[intervals.length];
     for (int i = 0; i < intervals.length; i++) {
-      if (irregular[i] && !(atrial[i] < WITHOUT_P) && pattern.isSmooth(i)) {
+      if (irregular[i] && !(pWaveCorrelation[i] < WITHOUT_P) && pattern.isSmooth(i)) {
         irregular[i] = false;
         breathing[i] = !premature[i] && intervals[i] > SHORTEST_BY_BREATHING * medians[i];
       }
@@ -134,7 +134,7 @@ final class RhythmClassifier {
     return !fibrillating[beat]
         && medians[beat] > SLOW_SECONDS
         && (irregular[beat] || jitter[beat] > JITTER_WITHOUT_P)
-        && !(atrial[beat] >= STEADY_P)
+        && !(pWaveCorrelation[beat] >= STEADY_P)
         && !hasPattern(beat);
   }
 
@@ -154,7 +154,7 @@ final class RhythmClassifier {
 
   /// How alike the P waves around a beat are, as a correlation. NaN without a signal.
   double atrialLikeness(int beat) {
-    return atrial[beat];
+    return pWaveCorrelation[beat];
   }
 
   private boolean endsPlainInterval(int index) {
@@ -163,7 +163,7 @@ final class RhythmClassifier {
         && !beat.hasOtherShape()
         && !beats.get(index - 1).hasOtherShape()
         && !beat.noisy()
-        && beat.intervalSeconds() < PAUSE * medians[index];
+        && beat.intervalSeconds() < PAUSE_RATIO * medians[index];
   }
 
   private static double[] jitters(int[] plain, double[] intervals) {
@@ -182,7 +182,7 @@ final class RhythmClassifier {
   /// Returns, for each beat, the median of `values` over the nearby plain intervals. A plain
   /// interval is between two beats of the usual shape, and is not premature, noisy or a pause.
   private double[] localMedians(int[] plain, double[] values) {
-    double[] ofPlain = Medians.movingMedian(values, REACH);
+    double[] ofPlain = Medians.movingMedian(values, WINDOW_RADIUS);
     double[] ofAll = new double[beats.size()];
     for (int i = 0, next = 0; i < ofAll.length; i++) {
       next += next + 1 < plain.length && plain[next] < i ? 1 : 0;
@@ -196,14 +196,17 @@ final class RhythmClassifier {
     int from = 0;
     int reached = 0;
     for (int i = 0; i <= found.length; i++) {
-      if (i < found.length && jitter[i] > END_SHARE * limit(i, STEADY_P)) {
-        reached += jitter[i] > limit(i, WITHOUT_P) ? 1 : 0;
+      if (i < found.length && jitter[i] > END_SHARE * jitterLimit(i, STEADY_P)) {
+        reached += jitter[i] > jitterLimit(i, WITHOUT_P) ? 1 : 0;
       } else {
         if (reached > MIN_SHARE * (i - from)) {
           // Widen the stretch, because a running median rises only once most of its window is
           // inside it.
           Arrays.fill(
-              found, Math.max(0, from - REACH / 2), Math.min(found.length, i + REACH / 2), true);
+              found,
+              Math.max(0, from - WINDOW_RADIUS / 2),
+              Math.min(found.length, i + WINDOW_RADIUS / 2),
+              true);
         }
         from = i + 1;
         reached = 0;
@@ -227,17 +230,18 @@ final class RhythmClassifier {
     double[] patterns = new double[found.length];
     Arrays.setAll(patterns, i -> hasPattern(i) ? 1 : found[i] ? 0 : Double.NaN);
     // Require a lasting pattern, because a long fibrillation has brief ones by chance.
-    double[] lastingPatterns = Medians.movingMedian(patterns, 4 * REACH);
-    double[] lastingJitter = Medians.movingMedian(jitter, 2 * REACH);
+    double[] lastingPatterns = Medians.movingMedian(patterns, 4 * WINDOW_RADIUS);
+    double[] lastingJitter = Medians.movingMedian(jitter, 2 * WINDOW_RADIUS);
     for (int i = 0; i < found.length; i++) {
       boolean scattered =
           confirmed[i] > 0
               && isMostlyPlain(i)
               && lastingJitter[i] > MIN_FIBRILLATION_JITTER
-              && !(atrial[i] >= STEADY_P);
+              && !(pWaveCorrelation[i] >= STEADY_P);
       boolean patterned = patterns[i] > 0 && lastingPatterns[i] > 0;
       found[i] &=
-          (irregular[i] && atrial[i] < WITHOUT_P) || ((irregular[i] || scattered) && !patterned);
+          (irregular[i] && pWaveCorrelation[i] < WITHOUT_P)
+              || ((irregular[i] || scattered) && !patterned);
     }
     return found;
   }
@@ -245,8 +249,8 @@ final class RhythmClassifier {
   /// Whether most intervals around a beat are plain. Among frequent ventricular beats, the few
   /// plain intervals are far apart and look random.
   private boolean isMostlyPlain(int beat) {
-    int from = Math.max(1, beat - 2 * REACH);
-    int to = Math.min(beats.size(), beat + 2 * REACH);
+    int from = Math.max(1, beat - 2 * WINDOW_RADIUS);
+    int to = Math.min(beats.size(), beat + 2 * WINDOW_RADIUS);
     return IntStream.range(from, to).filter(this::endsPlainInterval).count()
         >= MIN_PLAIN_SHARE * (to - from);
   }
@@ -276,8 +280,8 @@ final class RhythmClassifier {
     }
   }
 
-  private double limit(int beat, double leastAtrial) {
-    return atrial[beat] < leastAtrial ? JITTER_WITHOUT_P : JITTER;
+  private double jitterLimit(int beat, double minPWaveCorrelation) {
+    return pWaveCorrelation[beat] < minPWaveCorrelation ? JITTER_WITHOUT_P : JITTER;
   }
 
   /// Returns, for each beat, 1 if most of the beats around it appear to be triggered by a
@@ -285,20 +289,20 @@ final class RhythmClassifier {
   private double[] findPaced(double[] intervals) {
     double[] values = new double[intervals.length];
     Arrays.setAll(values, i -> Math.abs(intervals[i] - medians[i]));
-    double[] scatter = Medians.movingMedian(values, 2 * REACH);
+    double[] scatter = Medians.movingMedian(values, 2 * WINDOW_RADIUS);
     Arrays.setAll(
         values,
         i ->
             switch (beats.get(i).pacing()) {
               case NONE -> 0;
               case WIDE ->
-                  beats.size() > REACH
+                  beats.size() > WINDOW_RADIUS
                           && !beats.get(i).hasOtherShape()
                           && scatter[i] < TIMER_SECONDS
                       ? 1
                       : 0;
               case SPIKE -> 1;
             });
-    return Medians.movingMedian(values, PACED_REACH);
+    return Medians.movingMedian(values, PACED_WINDOW_RADIUS);
   }
 }

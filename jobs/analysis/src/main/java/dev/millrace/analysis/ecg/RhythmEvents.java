@@ -22,7 +22,7 @@ final class RhythmEvents {
 
   private static final int MAX_BRIDGED_BEATS = 4;
 
-  private final DoubleFunction<String> clock;
+  private final DoubleFunction<String> timeFormatter;
   private final Rates tenSeconds = new Rates(10);
   private final Rates minute = new Rates(60);
   private final Runs fast =
@@ -33,12 +33,12 @@ final class RhythmEvents {
   private long ventricularBeats;
   private long supraventricularBeats;
   private long pauses;
-  private double pauseSeconds = Double.NaN;
-  private double pauseStart;
+  private double longestPauseSeconds = Double.NaN;
+  private double longestPauseStart;
 
-  /// @param clock formats the seconds of a beat as a time in the recording
-  RhythmEvents(DoubleFunction<String> clock) {
-    this.clock = clock;
+  /// @param timeFormatter formats the seconds of a beat as a time in the recording
+  RhythmEvents(DoubleFunction<String> timeFormatter) {
+    this.timeFormatter = timeFormatter;
   }
 
   void add(Beat beat) {
@@ -57,32 +57,32 @@ final class RhythmEvents {
   /// are too long to be RR intervals.
   void addPause(double fromSeconds, double seconds) {
     pauses += seconds >= EcgSummary.Events.PAUSE_SECONDS ? 1 : 0;
-    if (!(seconds <= pauseSeconds)) {
-      pauseSeconds = seconds;
-      pauseStart = fromSeconds;
+    if (!(seconds <= longestPauseSeconds)) {
+      longestPauseSeconds = seconds;
+      longestPauseStart = fromSeconds;
     }
   }
 
   /// @param meanRate used in place of the lowest and highest rates if the series is too short to
   ///   have them
   EcgSummary.Events finish(double meanRate, double seconds) {
-    Optional<Report.Point> whole = point(meanRate, seconds / 2);
+    Optional<Report.Point> meanRatePoint = point(meanRate, seconds / 2);
     return new EcgSummary.Events(
         ventricularBeats,
         supraventricularBeats,
         pauses,
-        point(pauseSeconds, pauseStart),
-        point(tenSeconds.lowest, tenSeconds.lowestAt).or(() -> whole),
-        point(tenSeconds.highest, tenSeconds.highestAt).or(() -> whole),
+        point(longestPauseSeconds, longestPauseStart),
+        point(tenSeconds.lowest, tenSeconds.lowestAt).or(() -> meanRatePoint),
+        point(tenSeconds.highest, tenSeconds.highestAt).or(() -> meanRatePoint),
         point(minute.lowest, minute.lowestAt),
         point(minute.highest, minute.highestAt),
-        fast.longest().filter(RhythmEvents::isFast),
-        ventricular.longest());
+        fast.worstRun().filter(RhythmEvents::isFast),
+        ventricular.worstRun());
   }
 
   private Optional<Report.Point> point(double value, double seconds) {
     return Figures.figure(value)
-        .map(known -> new Report.Point(known, round(seconds), clock.apply(round(seconds))));
+        .map(known -> new Report.Point(known, round(seconds), timeFormatter.apply(round(seconds))));
   }
 
   /// Tracks the lowest and highest heart rate over a sliding window that contains no noise or gaps.
@@ -171,7 +171,7 @@ final class RhythmEvents {
       bridged = 0;
     }
 
-    Optional<EcgSummary.Run> longest() {
+    Optional<EcgSummary.Run> worstRun() {
       endRun();
       return worst;
     }

@@ -25,7 +25,7 @@ import java.util.function.DoubleFunction;
 final class RhythmResults {
   private final List<String> leads;
   private final double hertz;
-  private final DoubleFunction<String> clock;
+  private final DoubleFunction<String> timeFormatter;
   private final Findings findings;
   private final List<Beat> labelled = new ArrayList<>();
   private final BeatLabeller labeller = new BeatLabeller(labelled::add);
@@ -37,34 +37,34 @@ final class RhythmResults {
   private final long[] beatsOfLead;
   private final CsvWriter table;
   private final VariabilityWindows windows;
-  private final ChartWriter beats;
-  private final ChartWriter rate;
+  private final ChartWriter beatChart;
+  private final ChartWriter rateChart;
   private double lastSeconds = Double.NaN;
 
   /// @param hertz the sampling rate, or 0 if the beats do not come from a sampled signal
   RhythmResults(
       List<String> leads,
       double hertz,
-      DoubleFunction<String> clock,
+      DoubleFunction<String> timeFormatter,
       Template template,
       Output output,
       Findings findings)
       throws IOException {
     this.leads = leads;
     this.hertz = hertz;
-    this.clock = clock;
+    this.timeFormatter = timeFormatter;
     this.findings = findings;
-    this.events = new RhythmEvents(clock);
-    this.heartRate = new HeartRate(template, clock);
-    this.fibrillation = new FibrillationEpisodes(clock);
+    this.events = new RhythmEvents(timeFormatter);
+    this.heartRate = new HeartRate(template, timeFormatter);
+    this.fibrillation = new FibrillationEpisodes(timeFormatter);
     this.signalTracker = new UsableSignalTracker(labeller::add, events::addPause);
     this.beatsOfLead = new long[leads.size()];
     this.table =
         output.csv(
             "beats.csv", "sample", "label", "seconds", "time", "rr_ms", "nn", "rhythm", "lead");
-    this.windows = new VariabilityWindows(template, clock, output);
-    this.beats = new ChartWriter(output, findings.chartFile());
-    this.rate = new ChartWriter(output, findings.chartFile());
+    this.windows = new VariabilityWindows(template, timeFormatter, output);
+    this.beatChart = new ChartWriter(output, findings.chartFile());
+    this.rateChart = new ChartWriter(output, findings.chartFile());
   }
 
   /// Returns the listener that receives the detected beats. The caller must call [#flush]
@@ -90,10 +90,10 @@ final class RhythmResults {
     labeller.finish();
     flush();
     windows.finish();
-    beats.finish();
-    rate.finish();
-    findings.chart(beats.describe(EcgAnalysis.BEATS, ""));
-    findings.chart(rate.describe(EcgAnalysis.RATE, "bpm"));
+    beatChart.finish();
+    rateChart.finish();
+    findings.chart(beatChart.describe(EcgAnalysis.BEATS, ""));
+    findings.chart(rateChart.describe(EcgAnalysis.RATE, "bpm"));
     EcgSummary summary = summary(seconds);
     findings.ecg(summary);
     EcgWarnings.of(summary, rhythm.isMostlyRegular())
@@ -112,17 +112,17 @@ final class RhythmResults {
         .number(hertz > 0 ? Math.rint(beat.seconds() * hertz) : Double.NaN)
         .text(beat.label().symbol())
         .number(round(beat.seconds()))
-        .text(clock.apply(round(beat.seconds())))
+        .text(timeFormatter.apply(round(beat.seconds())))
         .number(round(1000 * beat.intervalSeconds()))
         .number(beat.normalInterval() ? 1 : 0)
         .text(beat.rhythm().word())
         .text(leads.get(beat.lead()))
         .endRow();
-    beats.add(beat.seconds(), beat.label().number());
+    beatChart.add(beat.seconds(), beat.label().number());
     if (!Double.isNaN(beat.intervalSeconds())) {
-      rate.add(beat.seconds(), Math.rint(600 / beat.intervalSeconds()) / 10);
+      rateChart.add(beat.seconds(), Math.rint(600 / beat.intervalSeconds()) / 10);
     } else if (!Double.isNaN(lastSeconds)) {
-      rate.add(lastSeconds, Double.NaN);
+      rateChart.add(lastSeconds, Double.NaN);
     }
     lastSeconds = beat.seconds();
   }
@@ -161,6 +161,6 @@ final class RhythmResults {
         Optional.of(events.finish(rhythm.meanRate(), seconds)),
         Optional.of(heartRate.finish(seconds)),
         Optional.of(fibrillation.finish(seconds)),
-        signalTracker.oscillation.finish(clock, seconds));
+        signalTracker.oscillation.finish(timeFormatter, seconds));
   }
 }

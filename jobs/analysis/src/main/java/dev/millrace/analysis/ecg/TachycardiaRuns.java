@@ -18,13 +18,13 @@ final class TachycardiaRuns {
   static final int MAX_BEATS = 2000;
 
   /// The intervals in a run are at most this fraction of the intervals before it.
-  private static final double FAST = 0.8;
+  private static final double FAST_INTERVAL_RATIO = 0.8;
 
   /// The factor by which the interval must change from one beat to the next for the start or end of
   /// a run to be sudden.
-  private static final double SUDDEN = 1.22;
+  private static final double SUDDEN_CHANGE_RATIO = 1.22;
 
-  private static final int BEFORE = 7;
+  private static final int BASELINE_BEATS = 7;
 
   /// A run of more than this many beats must exceed 100 beats per minute. Otherwise, the adjacent
   /// slow rhythm may be the abnormal one, as when every second beat is blocked.
@@ -35,11 +35,11 @@ final class TachycardiaRuns {
   /// An interval longer than this multiple of the next may be the slow beat between two salvos. The
   /// ratio is above 2 because one blocked or missed beat can make an interval up to twice as long
   /// as the next.
-  private static final double SLOW = 2.1;
+  private static final double SALVO_START_RATIO = 2.1;
 
   /// Once several salvos have been found in a row, this smaller ratio between an interval and the
   /// next is enough to begin another.
-  private static final double LESS_SLOW = 1.6;
+  private static final double SALVO_REPEAT_RATIO = 1.6;
 
   private static final int MAX_SALVO_BEATS = 20;
   private static final int MIN_SALVOS = 3;
@@ -92,24 +92,25 @@ final class TachycardiaRuns {
 
   /// @param suddenEnds whether runs that are sudden at both ends are marked too
   private void findRuns(boolean suddenEnds) {
-    double[] before = new double[BEFORE];
-    Arrays.fill(before, Medians.of(intervals, 0, MAX_BEATS));
+    double[] baseline = new double[BASELINE_BEATS];
+    Arrays.fill(baseline, Medians.of(intervals, 0, MAX_BEATS));
     int taken = 0;
     int start = 1;
     while (start < intervals.length) {
-      boolean sudden = !(intervals[start - 1] < SUDDEN * intervals[start]);
-      int end = sudden ? end(start, Medians.of(before)) : start;
+      boolean sudden = !(intervals[start - 1] < SUDDEN_CHANGE_RATIO * intervals[start]);
+      int end = sudden ? findEndOfRun(start, Medians.of(baseline)) : start;
       if (end > start) {
         if (suddenEnds
             || ((end == intervals.length || Double.isNaN(intervals[end]))
                 && end - start > MAX_RAMP_BEATS
-                && isParoxysmal(start, Medians.of(before)))
-            || (end < intervals.length && intervals[end] < SUDDEN * intervals[end - 1])) {
+                && isParoxysmal(start, Medians.of(baseline)))
+            || (end < intervals.length
+                && intervals[end] < SUDDEN_CHANGE_RATIO * intervals[end - 1])) {
           Arrays.fill(lengths, start, end, end - start);
         }
       } else {
         // Use the mean of two intervals, which an early beat and its pause don't change.
-        before[taken++ % BEFORE] = (intervals[start - 1] + intervals[start]) / 2;
+        baseline[taken++ % BASELINE_BEATS] = (intervals[start - 1] + intervals[start]) / 2;
       }
       start = end + 1;
     }
@@ -117,8 +118,8 @@ final class TachycardiaRuns {
 
   /// Returns the index of the first beat after the run that begins at `start`, or `start` if no run
   /// begins there.
-  private int end(int start, double usual) {
-    double limit = FAST * usual;
+  private int findEndOfRun(int start, double usual) {
+    double limit = FAST_INTERVAL_RATIO * usual;
     int end = start;
     double sum = 0;
     for (; end < intervals.length && intervals[end] <= limit && end - start <= MAX_BEATS; end++) {
@@ -131,15 +132,20 @@ final class TachycardiaRuns {
       }
       return end;
     }
-    boolean sudden = end == intervals.length || !(intervals[end] < SUDDEN * intervals[end - 1]);
-    boolean seen = intervals[start - 1] > 0 || (end < intervals.length && intervals[end] > 0);
+    boolean sudden =
+        end == intervals.length || !(intervals[end] < SUDDEN_CHANGE_RATIO * intervals[end - 1]);
+    boolean hasAdjacentInterval =
+        intervals[start - 1] > 0 || (end < intervals.length && intervals[end] > 0);
     if (!sudden && count > SHORT_RUN && intervals[start - 1] > 0) {
       double fast = Medians.of(intervals, start, count);
       return fast < Math.min(SLOWEST_SECONDS, CLEARLY_FAST * usual)
           ? endOfRamp(start, end, usual)
           : start;
     }
-    return count >= 2 && sudden && seen && (count <= SHORT_RUN || sum / count < SLOWEST_SECONDS)
+    return count >= 2
+            && sudden
+            && hasAdjacentInterval
+            && (count <= SHORT_RUN || sum / count < SLOWEST_SECONDS)
         ? end
         : start;
   }
@@ -147,7 +153,7 @@ final class TachycardiaRuns {
   /// Whether a run is at full speed from its first beats on.
   private boolean isParoxysmal(int start, double usual) {
     return intervals[start - 1] > 0
-        && Medians.of(intervals, start, BEFORE)
+        && Medians.of(intervals, start, BASELINE_BEATS)
             < Math.min(PAROXYSMAL_SECONDS, CLEARLY_FAST * usual);
   }
 
@@ -167,7 +173,7 @@ final class TachycardiaRuns {
     int[] slow = new int[intervals.length];
     int count = 0;
     for (int i = 0; i + 1 < intervals.length; i++) {
-      if (intervals[i] > SLOW * intervals[i + 1]) {
+      if (intervals[i] > SALVO_START_RATIO * intervals[i + 1]) {
         count = count > 0 && i - slow[count - 1] > MAX_SALVO_BEATS ? 0 : count;
         slow[count++] = i;
         for (int k = count - MIN_SALVOS; k >= 0 && k < count; k++) {
@@ -175,7 +181,7 @@ final class TachycardiaRuns {
         }
       } else if (count >= MIN_SALVOS
           && i - slow[count - 1] <= MAX_SALVO_BEATS
-          && !(intervals[i] <= LESS_SLOW * intervals[i + 1])) {
+          && !(intervals[i] <= SALVO_REPEAT_RATIO * intervals[i + 1])) {
         markSalvo(i + 1);
       }
     }
@@ -183,7 +189,9 @@ final class TachycardiaRuns {
 
   private void markSalvo(int start) {
     double slow =
-        Double.isNaN(intervals[start - 1]) ? SLOW * intervals[start] : intervals[start - 1];
+        Double.isNaN(intervals[start - 1])
+            ? SALVO_START_RATIO * intervals[start]
+            : intervals[start - 1];
     double limit = (slow + 2 * intervals[start]) / 3;
     int end = start;
     while (end < intervals.length && intervals[end] < limit && end - start <= MAX_SALVO_BEATS) {

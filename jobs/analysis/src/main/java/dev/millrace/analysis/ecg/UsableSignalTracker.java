@@ -20,7 +20,7 @@ final class UsableSignalTracker implements QrsFinder.Listener {
 
   /// A recorder may pad the start or end of a recording with a flat line. Up to this length, such a
   /// line is not reported as a pause.
-  private static final double FILLED_SECONDS = 10;
+  private static final double MAX_PADDING_SECONDS = 10;
 
   static final String NO_BEATS = "no beats";
 
@@ -45,7 +45,7 @@ final class UsableSignalTracker implements QrsFinder.Listener {
   private double pauseStart;
 
   private boolean pauseFollowsBeat;
-  private boolean flat;
+  private boolean lastStretchWasFlat;
 
   /// Receives periods without beats that do have samples, but are not counted as RR intervals.
   interface Pauses {
@@ -68,7 +68,7 @@ final class UsableSignalTracker implements QrsFinder.Listener {
     }
     pauseFollowsBeat = true;
     pauseStart = beat.seconds();
-    oscillation.beat(beat);
+    oscillation.addBeat(beat);
     next.accept(afterBeat ? beat : beat.withoutInterval());
     lastSeconds = beat.seconds();
     afterBeat = true;
@@ -102,7 +102,8 @@ final class UsableSignalTracker implements QrsFinder.Listener {
   /// Ends a pause that lacks a beat on one side, as at the start or the end of the recording.
   void endPause() {
     if (!afterBeat
-        && lastSeconds - pauseStart > (flat ? FILLED_SECONDS : LONGEST_INTERVAL_SECONDS)) {
+        && lastSeconds - pauseStart
+            > (lastStretchWasFlat ? MAX_PADDING_SECONDS : LONGEST_INTERVAL_SECONDS)) {
       pauses.add(pauseStart, lastSeconds - pauseStart);
     }
   }
@@ -130,8 +131,8 @@ final class UsableSignalTracker implements QrsFinder.Listener {
     }
     stretchSeconds += toSeconds - fromSeconds;
     oscillation.gap(fromSeconds, toSeconds, reason);
-    flat = reason.equals("flat");
-    if (!flat && !reason.equals(NO_BEATS)) {
+    lastStretchWasFlat = reason.equals("flat");
+    if (!lastStretchWasFlat && !reason.equals(NO_BEATS)) {
       pauseStart = toSeconds;
       pauseFollowsBeat = false;
     }

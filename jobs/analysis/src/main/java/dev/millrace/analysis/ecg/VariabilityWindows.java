@@ -13,25 +13,25 @@ import java.util.function.DoubleFunction;
 /// Writes `variability.csv`, which has the heart rate variability statistics of each time window
 /// that contains a beat. An RR interval belongs to the window in which it ends. Not thread-safe.
 final class VariabilityWindows {
-  private static final int USUAL_WINDOW_SECONDS = 300;
+  private static final int DEFAULT_WINDOW_SECONDS = 300;
   private static final String HEADER =
       "seconds,from,beats,early_beats,mean_rate,left_out_share,irregular_share,paced_share,"
           + "nn_intervals,sdnn_ms,rmssd_ms,pnn50,sd1_ms,sd2_ms,lf,hf,lf_hf";
 
   private final double windowSeconds;
-  private final DoubleFunction<String> clock;
+  private final DoubleFunction<String> timeFormatter;
   private final CsvWriter table;
   private Rhythm rhythm = new Rhythm();
   private double fromSeconds;
 
-  VariabilityWindows(Template template, DoubleFunction<String> clock, Output output)
+  VariabilityWindows(Template template, DoubleFunction<String> timeFormatter, Output output)
       throws IOException {
     this.windowSeconds =
         template
             .algorithm()
             .flatMap(Template.Algorithm::windowSeconds)
-            .orElse(USUAL_WINDOW_SECONDS);
-    this.clock = clock;
+            .orElse(DEFAULT_WINDOW_SECONDS);
+    this.timeFormatter = timeFormatter;
     this.table = output.csv("variability.csv", HEADER.split(",", -1));
   }
 
@@ -51,7 +51,7 @@ final class VariabilityWindows {
     EcgSummary.Variability found = rhythm.variability();
     table
         .number(fromSeconds)
-        .text(clock.apply(fromSeconds))
+        .text(timeFormatter.apply(fromSeconds))
         .number(rhythm.beats())
         .number(rhythm.earlyBeats())
         .number(round(rhythm.meanRate()))

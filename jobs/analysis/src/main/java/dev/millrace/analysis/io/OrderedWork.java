@@ -20,32 +20,32 @@ public final class OrderedWork<T> implements AutoCloseable {
   }
 
   private final WorkQueue queue;
-  private final int depth;
+  private final int maxPending;
   private final Sink<T> sink;
   private final Deque<FutureTask<T>> pending = new ArrayDeque<>();
 
-  OrderedWork(WorkQueue queue, int depth, Sink<T> sink) {
+  OrderedWork(WorkQueue queue, int maxPending, Sink<T> sink) {
     this.queue = queue;
-    this.depth = depth;
+    this.maxPending = maxPending;
     this.sink = sink;
   }
 
   public void add(Callable<T> piece) throws IOException {
-    if (pending.size() == depth) {
-      passOn();
+    if (pending.size() == maxPending) {
+      deliverOldestResult();
     }
     pending.add(new FutureTask<>(piece));
-    queue.add(pending.getLast(), depth == 1);
+    queue.add(pending.getLast(), maxPending == 1);
   }
 
   /// Waits for all remaining pieces and delivers their results.
   public void finish() throws IOException {
     while (!pending.isEmpty()) {
-      passOn();
+      deliverOldestResult();
     }
   }
 
-  private void passOn() throws IOException {
+  private void deliverOldestResult() throws IOException {
     FutureTask<T> piece = pending.remove();
     queue.complete(piece);
     if (piece.state() == Future.State.FAILED) {

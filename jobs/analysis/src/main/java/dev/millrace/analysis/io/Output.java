@@ -25,7 +25,7 @@ public final class Output implements Closeable {
   /// The maximum number of pieces that one parallel stream of work has in progress.
   private static final int PARALLEL_PIECES = 4;
 
-  private final Runnable check;
+  private final Runnable cancellationCheck;
   private final WorkQueue queue;
   private Optional<Store> store = Optional.empty();
   private boolean streaming;
@@ -41,11 +41,11 @@ public final class Output implements Closeable {
 
   /// Creates an empty result.
   ///
-  /// @param check throws when the work is cancelled
+  /// @param cancellationCheck throws when the work is cancelled
   /// @param assistance asks the worker to run work on an idle slot, like
   ///   [dev.millrace.program.TaskContext#offerToIdleSlot]
-  public Output(Runnable check, Consumer<BooleanSupplier> assistance) {
-    this.check = check;
+  public Output(Runnable cancellationCheck, Consumer<BooleanSupplier> assistance) {
+    this.cancellationCheck = cancellationCheck;
     this.queue = new WorkQueue(assistance);
   }
 
@@ -111,8 +111,8 @@ public final class Output implements Closeable {
 
   /// Stops cancelled work and lets other jobs take turns. Work that reads no input must call this
   /// every 100 ms.
-  public void check() {
-    check.run();
+  public void checkCancelled() {
+    cancellationCheck.run();
   }
 
   /// The number of rows that each person has in `cleaned.csv`, in file order. The code that writes

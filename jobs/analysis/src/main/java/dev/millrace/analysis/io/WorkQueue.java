@@ -20,10 +20,10 @@ final class WorkQueue {
   private static final int MAX_PIECES = 64;
 
   private final BlockingDeque<FutureTask<?>> waiting = new LinkedBlockingDeque<>(MAX_PIECES);
-  private final Consumer<BooleanSupplier> assistance;
+  private final Consumer<BooleanSupplier> helperRequester;
 
-  WorkQueue(Consumer<BooleanSupplier> assistance) {
-    this.assistance = assistance;
+  WorkQueue(Consumer<BooleanSupplier> helperRequester) {
+    this.helperRequester = helperRequester;
   }
 
   /// Adds a piece, and asks the worker for an idle slot on which to run it.
@@ -36,7 +36,7 @@ final class WorkQueue {
     } else {
       waiting.addLast(piece);
     }
-    assistance.accept(this::assist);
+    helperRequester.accept(this::assist);
   }
 
   private boolean assist() {

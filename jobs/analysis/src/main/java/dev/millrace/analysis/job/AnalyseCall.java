@@ -62,7 +62,8 @@ record AnalyseCall(Template template, Optional<Script> script) implements Call {
   }
 
   @Override
-  public Bytes run(PieceInput input, OutputStream answer, TaskContext context) throws IOException {
+  public Bytes run(PieceInput input, OutputStream resultStream, TaskContext context)
+      throws IOException {
     List<Source> files = files(input);
     if (files.size() > 1 && !Signals.isMain(files.getFirst().name())) {
       throw new MillraceException(
@@ -81,8 +82,8 @@ record AnalyseCall(Template template, Optional<Script> script) implements Call {
       if (script.isEmpty()) {
         context
             .fileDiscarder()
-            .ifPresent(
-                discard -> output.streamTo(new Output.Store(context::beginFile, answer, discard)));
+            .ifPresent(discard ->
+                output.streamTo(new Output.Store(context::beginFile, resultStream, discard)));
       }
       Pipeline.run(
           Recording.of(files),
@@ -91,7 +92,7 @@ record AnalyseCall(Template template, Optional<Script> script) implements Call {
           script.map(it -> new ScriptRuns(it, output, context)));
       for (Map.Entry<String, EncryptedSpool> file : output.files().entrySet()) {
         context.beginFile(file.getKey());
-        file.getValue().read().transferTo(answer);
+        file.getValue().read().transferTo(resultStream);
       }
     }
     return Bytes.EMPTY;
@@ -102,7 +103,7 @@ record AnalyseCall(Template template, Optional<Script> script) implements Call {
   private static final class InputFile implements Source {
     private final PieceInput input;
     private final Segment segment;
-    private long counted;
+    private long progressBytes;
 
     InputFile(PieceInput input, Segment segment) {
       this.input = input;
@@ -124,12 +125,13 @@ record AnalyseCall(Template template, Optional<Script> script) implements Call {
       if (position >= sizeBytes()) {
         return 0;
       }
-      if (position != counted) {
-        int most = position < counted ? (int) Math.min(length, counted - position) : length;
+      if (position != progressBytes) {
+        int most =
+            position < progressBytes ? (int) Math.min(length, progressBytes - position) : length;
         return input.readInput(segment, position, target, offset, most);
       }
       int n = input.read(segment, position, target, offset, length);
-      counted += n;
+      progressBytes += n;
       return n;
     }
   }

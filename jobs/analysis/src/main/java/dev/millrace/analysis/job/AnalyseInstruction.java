@@ -34,7 +34,7 @@ public final class AnalyseInstruction implements Instruction {
     return new Program.Instruction(
         INFO.name(),
         List.of("--template", template),
-        TemplateScript.of(BuiltIn.orJson(template))
+        TemplateScript.of(BuiltIn.fromNameOrJson(template))
             .map(TemplateScript::settings)
             .orElse(ProgramSettings.NONE));
   }
@@ -54,6 +54,6 @@ public final class AnalyseInstruction implements Instruction {
 
   @Override
   public Call call(Options options) {
-    return new AnalyseCall(BuiltIn.orJson(options.text("template")), Optional.empty());
+    return new AnalyseCall(BuiltIn.fromNameOrJson(options.text("template")), Optional.empty());
   }
 }

@@ -15,9 +15,9 @@ import java.util.Optional;
 record RedactedInput(List<Segment> segments, List<Source> files) implements PieceInput {
   /// Redacts a recording, or returns nothing if it must stay in the cluster.
   static Optional<PieceInput> of(
-      List<Segment> segments, List<Source> files, Template template, Runnable check)
+      List<Segment> segments, List<Source> files, Template template, Runnable cancellationCheck)
       throws IOException {
-    return Redaction.of(files, template, Long.MAX_VALUE, check)
+    return Redaction.of(files, template, Long.MAX_VALUE, cancellationCheck)
         .map(shown -> new RedactedInput(segments, shown));
   }
 

@@ -35,16 +35,17 @@ public final class Redaction {
   /// Returns the files in the form in which they may leave the cluster. Returns empty if they must
   /// stay in the cluster or can't be read.
   static Optional<List<Source>> of(
-      List<Source> files, Template template, long mostLines, Runnable check) throws IOException {
+      List<Source> files, Template template, long maxLines, Runnable cancellationCheck)
+      throws IOException {
     if (!template.person().isEmpty() || template.files().isPresent()) {
       return Optional.empty();
     }
     try {
       if (Signals.isMain(files.getFirst().name())) {
-        return SignalRedaction.of(files, mostLines);
+        return SignalRedaction.of(files, maxLines);
       }
       return files.size() == 1
-              && TableRedaction.isAnonymous(files.getFirst(), template, mostLines, check)
+              && TableRedaction.isAnonymous(files.getFirst(), template, maxLines, cancellationCheck)
           ? Optional.of(files)
           : Optional.empty();
     } catch (UnreadableTableException | AmbiguousFileException _) {

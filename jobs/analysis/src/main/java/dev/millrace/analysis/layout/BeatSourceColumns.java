@@ -44,14 +44,14 @@ record BeatSourceColumns(TableScan scan, Timing timing, Consumer<Warning> warnin
 
   /// Returns the lead or interval columns, as a map from column index to the way the column is
   /// used.
-  Map<Integer, Field.Use> find(Runnable check) throws IOException {
+  Map<Integer, Field.Use> find(Runnable checkCancelled) throws IOException {
     Template template = scan.template();
     if (template.method().equals(Optional.of(Template.Method.VITALS))) {
       return Map.of();
     }
     Map<Integer, Field.Use> uses = new HashMap<>();
     if (timing.sampling().perSecond() >= EcgAnalysis.MIN_HERTZ) {
-      leads(check).forEach(column -> uses.put(column, Field.Use.LEAD));
+      leads(checkCancelled).forEach(column -> uses.put(column, Field.Use.LEAD));
     } else {
       scan.numeric().stream()
           .map(scan::bestName)
@@ -112,7 +112,7 @@ record BeatSourceColumns(TableScan scan, Timing timing, Consumer<Warning> warnin
     return beats;
   }
 
-  private List<Integer> leads(Runnable check) throws IOException {
+  private List<Integer> leads(Runnable checkCancelled) throws IOException {
     Template template = scan.template();
     List<Integer> numeric = scan.numeric();
     List<Integer> leads =
@@ -125,10 +125,10 @@ record BeatSourceColumns(TableScan scan, Timing timing, Consumer<Warning> warnin
                         LeadNames.isLead(scan.bestName(i))
                             || (template.method().isPresent() && numeric.size() == 1)))
             .toList();
-    List<Integer> unknown =
+    List<Integer> candidates =
         numeric.stream()
             .filter(i ->
-                scan.sample().heading(i).saysNothing()
+                scan.sample().heading(i).hasGenericName()
                     || scan.sample()
                         .heading(i)
                         .unit()
@@ -141,7 +141,8 @@ record BeatSourceColumns(TableScan scan, Timing timing, Consumer<Warning> warnin
     if (leads.isEmpty() && template.lead().isEmpty()) {
       leads =
           probe(
-              unknown.stream().filter(i -> scan.sample().heading(i).saysNothing()).toList(), check);
+              candidates.stream().filter(i -> scan.sample().heading(i).hasGenericName()).toList(),
+              checkCancelled);
       leads.forEach(i ->
           warnings.accept(
               Warning.inferred(
@@ -155,7 +156,7 @@ record BeatSourceColumns(TableScan scan, Timing timing, Consumer<Warning> warnin
               "no column is known as a lead of an ECG: to find beats, name one, as in --answer "
                   + FormatQuestion.quoted(
                       "algorithm.lead="
-                          + name((unknown.isEmpty() ? numeric : unknown).getFirst()))));
+                          + name((candidates.isEmpty() ? numeric : candidates).getFirst()))));
     }
     return leads;
   }
@@ -164,12 +165,12 @@ record BeatSourceColumns(TableScan scan, Timing timing, Consumer<Warning> warnin
     return scan.header().names().get(column);
   }
 
-  private List<Integer> probe(List<Integer> columns, Runnable check) throws IOException {
+  private List<Integer> probe(List<Integer> columns, Runnable checkCancelled) throws IOException {
     double rate = timing.sampling().perSecond();
-    int most = columns.isEmpty() ? 0 : (int) Math.min(MAX_PROBE_SAMPLES, PROBE_SECONDS * rate);
+    int rowsLeft = columns.isEmpty() ? 0 : (int) Math.min(MAX_PROBE_SAMPLES, PROBE_SECONDS * rate);
     List<DoubleStream.Builder> samples = columns.stream().map(_ -> DoubleStream.builder()).toList();
-    try (Table.Cursor cursor = scan.table().open(check)) {
-      for (Table.Row row; most-- > 0 && (row = cursor.next()) != null; ) {
+    try (Table.Cursor cursor = scan.table().open(checkCancelled)) {
+      for (Table.Row row; rowsLeft-- > 0 && (row = cursor.next()) != null; ) {
         List<String> cells = row.cells();
         for (int i = 0; cells != null && i < columns.size(); i++) {
           samples.get(i).add(Numbers.parse(cells.get(columns.get(i)), timing.clock().mark()));
@@ -209,28 +210,28 @@ record BeatSourceColumns(TableScan scan, Timing timing, Consumer<Warning> warnin
             .toArray();
     Set<Long> steps = new HashSet<>();
     double intervals = 0;
-    double passed = 0;
-    int exact = 0;
+    double elapsedMicros = 0;
+    int exactMatches = 0;
     for (int i = 1; i < rows.length; i++) {
       long step = timing.micros().get(rows[i]) - timing.micros().get(rows[i - 1]);
       double interval = values[rows[i]] * unit;
-      exact += Math.abs(step - interval) <= 2000 ? 1 : 0;
+      exactMatches += Math.abs(step - interval) <= 2000 ? 1 : 0;
       if (step >= 0 && step < 5e6) {
         steps.add(step);
         intervals += interval;
-        passed += step;
+        elapsedMicros += step;
       }
     }
-    boolean named = scan.namesIntervals(column);
+    boolean namedAsIntervals = scan.isNamedAsRrIntervals(column);
     if (timing.clock().basis() == RowClock.Basis.INTERVALS
-        || (exact * 3 > rows.length && (named || steps.size() > 2))
-        || (named
+        || (exactMatches * 3 > rows.length && (namedAsIntervals || steps.size() > 2))
+        || (namedAsIntervals
             && (steps.size() > 1
                 || scan.sample().cells(column).anyMatch(cell -> Field.numbers(cell).size() > 1))
-            && Math.abs(intervals - passed) < 0.1 * passed)) {
+            && Math.abs(intervals - elapsedMicros) < 0.1 * elapsedMicros)) {
       return true;
     }
-    if (named) {
+    if (namedAsIntervals) {
       warnings.accept(
           Warning.other(
               name(column)

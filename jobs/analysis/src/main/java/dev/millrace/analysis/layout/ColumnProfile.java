@@ -29,20 +29,20 @@ final class ColumnProfile {
       Set.of(127.0, 255.0, 511.0, 999.0, 9999.0, 32767.0, 65535.0, 8388607.0);
 
   private double[] values = {};
-  private int kept;
+  private int valueCount;
   private int numbers;
   private int texts;
   private int lists;
-  private int pairs;
-  private int triples;
-  private int twos;
-  private int qualities;
+  private int pressureCells;
+  private int pressureCellsWithMean;
+  private int twoNumberCells;
+  private int qualityCells;
   private int changes;
   private double last = Double.NaN;
   private String unit = "";
-  private boolean letterN;
-  private boolean yes;
-  private boolean otherText;
+  private boolean sawLetterN;
+  private boolean sawYes;
+  private boolean sawOtherText;
 
   /// Whether a cell has numbers, or a blood pressure.
   static boolean isMeasured(String cell) {
@@ -71,8 +71,8 @@ final class ColumnProfile {
     Optional<Quantity.Bound> bound = Quantity.Bound.of(cell);
     if (!several.isEmpty() || bound.isPresent()) {
       numbers++;
-      twos += several.size() == 2 ? 1 : 0;
-      qualities += several.size() == 2 && isQuality(several) ? 1 : 0;
+      twoNumberCells += several.size() == 2 ? 1 : 0;
+      qualityCells += several.size() == 2 && isQuality(several) ? 1 : 0;
       several.forEach(number -> keep(new Quantity(number, "").value()));
       bound.ifPresent(one -> keep(one.value()));
       return Optional.empty();
@@ -82,12 +82,12 @@ final class ColumnProfile {
       texts++;
       lists += NUMBER_LIST.matcher(cell).matches() && !DateText.isTime(cell) ? 1 : 0;
       boolean n = NO_OR_CANNULA.matcher(cell).matches();
-      letterN |= n;
-      otherText |= !n;
-      yes |= YES.matcher(cell).matches();
+      sawLetterN |= n;
+      sawOtherText |= !n;
+      sawYes |= YES.matcher(cell).matches();
     } else {
-      pairs++;
-      triples += parts.size() - 2;
+      pressureCells++;
+      pressureCellsWithMean += parts.size() - 2;
       keep(Numbers.parse(parts.getFirst(), '.'));
     }
     return Optional.empty();
@@ -103,32 +103,34 @@ final class ColumnProfile {
 
   /// Whether nearly all cells have a value followed by a quality indicator.
   boolean hasValueAndQuality() {
-    return twos >= 5 && twos > 0.9 * numbers && qualities * 2 > twos;
+    return twoNumberCells >= 5
+        && twoNumberCells > 0.9 * numbers
+        && qualityCells * 2 > twoNumberCells;
   }
 
   private void keep(double value) {
-    if (kept < MAX_VALUES && value > 0 && !CODES.contains(value)) {
-      values = kept == values.length ? Arrays.copyOf(values, 2 * kept + 8) : values;
-      values[kept++] = value;
+    if (valueCount < MAX_VALUES && value > 0 && !CODES.contains(value)) {
+      values = valueCount == values.length ? Arrays.copyOf(values, 2 * valueCount + 8) : values;
+      values[valueCount++] = value;
     }
   }
 
   /// Whether the cells so far leave the type undetermined: there have been no numbers, and no text
   /// other than the ambiguous `N` (see `onlyN`).
-  boolean open() {
-    return numbers + pairs == 0 && !otherText;
+  boolean isUndetermined() {
+    return numbers + pressureCells == 0 && !sawOtherText;
   }
 
-  boolean full() {
-    return numbers + pairs + texts >= MAX_CELLS && !open();
+  boolean hasEnoughCells() {
+    return numbers + pressureCells + texts >= MAX_CELLS && !isUndetermined();
   }
 
   boolean numeric() {
-    return numbers >= texts + pairs;
+    return numbers >= texts + pressureCells;
   }
 
   boolean hasNumbers() {
-    return numbers + pairs > 0;
+    return numbers + pressureCells > 0;
   }
 
   /// Whether any cell has several numbers that can't be told apart.
@@ -142,12 +144,12 @@ final class ColumnProfile {
 
   /// Returns 2 or 3 for cells such as `120/80` and `120/80 (93)`, and otherwise 0.
   int pressureParts() {
-    return pairs <= numbers ? 0 : triples > 0 ? 3 : 2;
+    return pressureCells <= numbers ? 0 : pressureCellsWithMean > 0 ? 3 : 2;
   }
 
   /// Whether most cells are a list of two numbers.
-  boolean mostlyTwos() {
-    return twos * 2 > numbers;
+  boolean mostlyHasTwoNumbers() {
+    return twoNumberCells * 2 > numbers;
   }
 
   /// The unit written in the cells, or an empty string.
@@ -157,11 +159,11 @@ final class ColumnProfile {
 
   /// Returns the first positive numbers, excluding the placeholders in `CODES`.
   DoubleStream values() {
-    return Arrays.stream(values, 0, kept);
+    return Arrays.stream(values, 0, valueCount);
   }
 
   boolean mostly(DoublePredicate test) {
-    return values().filter(test).count() * 2 > kept;
+    return values().filter(test).count() * 2 > valueCount;
   }
 
   boolean mostlyBetween(double low, double high) {
@@ -174,12 +176,12 @@ final class ColumnProfile {
   }
 
   boolean hasYes() {
-    return yes;
+    return sawYes;
   }
 
   /// Whether `N` is the column's only text value. It may mean either "no oxygen" or "nasal
   /// cannula".
   boolean onlyN() {
-    return letterN && !otherText;
+    return sawLetterN && !sawOtherText;
   }
 }

@@ -56,14 +56,18 @@ record ColumnRoles(Sample sample, Template template) {
     TimeColumns time = TimeColumns.find(sample, template.clock());
     Optional<Template.Measurements> stated = template.measurements();
     Optional<Integer> statedChannel =
-        stated.flatMap(Template.Measurements::channel).map(sample::stated);
+        stated.flatMap(Template.Measurements::channel).map(sample::indexOfColumn);
     int value =
         stated
             .flatMap(Template.Measurements::value)
-            .map(sample::stated)
-            .or(() -> Stream.of(first(VALUE), first(ENDS_IN_VALUE)).filter(i -> i >= 0).findFirst())
+            .map(sample::indexOfColumn)
+            .or(() ->
+                Stream.of(firstColumnNamed(VALUE), firstColumnNamed(ENDS_IN_VALUE))
+                    .filter(i -> i >= 0)
+                    .findFirst())
             .orElseGet(() ->
-                valueOf(statedChannel.orElseGet(() -> hasColumnOfSign() ? -1 : channel(-1)), time));
+                findValueColumn(
+                    statedChannel.orElseGet(() -> hasColumnOfSign() ? -1 : channel(-1)), time));
     int channel = value < 0 ? -1 : statedChannel.orElseGet(() -> channel(value));
     if (stated.isPresent() && channel < 0) {
       throw new UnreadableTableException(
@@ -74,13 +78,13 @@ record ColumnRoles(Sample sample, Template template) {
     int unit =
         stated
             .flatMap(Template.Measurements::unit)
-            .map(sample::stated)
+            .map(sample::indexOfColumn)
             .orElseGet(() -> channel < 0 ? -1 : unit(channel, value));
     List<Integer> person = person(channel);
     List<Integer> key =
         template
             .duplicates()
-            .map(it -> it.key().stream().map(sample::stated).toList())
+            .map(it -> it.key().stream().map(sample::indexOfColumn).toList())
             .orElseGet(() -> devices())
             .stream()
             .filter(i -> !person.contains(i) && !time.columns().contains(i) && i != channel)
@@ -101,7 +105,7 @@ record ColumnRoles(Sample sample, Template template) {
   /// Adds a key column if one distinguishes repeated measurements. A clinical trial, for example,
   /// measures several times per visit, and has a column that says which repetition each row is.
   private Header withKey(Header header) {
-    return header.free().stream()
+    return header.unassignedColumns().stream()
         .filter(i ->
             sample.distinct(i) <= MAX_KEYS
                 && !isIdentifier(sample.heading(i))
@@ -129,18 +133,18 @@ record ColumnRoles(Sample sample, Template template) {
   /// Finds the value column: the one whose numbers are most often typical of the vital signs that
   /// the rows name. Returns -1 if there is none. On a tie the last column wins, because values in
   /// standard units follow the original ones.
-  private int valueOf(int channel, TimeColumns time) {
+  private int findValueColumn(int channel, TimeColumns time) {
     if (channel < 0) {
       return -1;
     }
     Map<String, Optional<Column>> signs = new HashMap<>();
     List<Optional<Column>> named =
         sample.cells(channel).map(cell -> signs.computeIfAbsent(cell, template::column)).toList();
-    long most = named.stream().flatMap(Optional::stream).count() / 2 + 1;
+    long bestCount = named.stream().flatMap(Optional::stream).count() / 2 + 1;
     int best = -1;
     for (int column = 0; column < sample.headings().size(); column++) {
       double[] numbers = sample.numbers(column);
-      long usual =
+      long typicalCount =
           IntStream.range(0, numbers.length)
               .filter(i ->
                   named
@@ -149,11 +153,11 @@ record ColumnRoles(Sample sample, Template template) {
                       .isPresent())
               .count();
       Heading heading = sample.heading(column);
-      if (usual >= most
+      if (typicalCount >= bestCount
           && !time.columns().contains(column)
           && !isIdentifier(heading)
           && !heading.words().has(NameWords.Term.OTHER)) {
-        most = usual;
+        bestCount = typicalCount;
         best = column;
       }
     }
@@ -163,8 +167,8 @@ record ColumnRoles(Sample sample, Template template) {
   /// Finds the unit column by its name, or else as the column of units nearest to the value column,
   /// preferring one to its right.
   private int unit(int channel, int value) {
-    return first(UNIT) >= 0
-        ? first(UNIT)
+    return firstColumnNamed(UNIT) >= 0
+        ? firstColumnNamed(UNIT)
         : sample
             .columns()
             .filter(i ->
@@ -205,26 +209,28 @@ record ColumnRoles(Sample sample, Template template) {
     // An ID that is unique to each row does not name a measurement, so prefer a column whose values
     // repeat.
     List<Integer> named =
-        value >= 0 && sample.heading(value).matches(VALUE) ? filled(CHANNEL) : List.of();
+        value >= 0 && sample.heading(value).matches(VALUE)
+            ? nonEmptyColumnsNamed(CHANNEL)
+            : List.of();
     int best =
         Stream.concat(
                 named.stream().filter(i -> sample.distinct(i) < sample.rows().size()),
                 named.stream())
             .findFirst()
             .orElse(-1);
-    long most = best < 0 ? 0 : signsIn(best);
+    long bestCount = best < 0 ? 0 : countSignNames(best);
     for (int i = 0; i < sample.headings().size(); i++) {
-      long signs = i == value || sample.heading(i).matches(UNIT) ? 0 : signsIn(i);
-      if (signs > most
+      long signs = i == value || sample.heading(i).matches(UNIT) ? 0 : countSignNames(i);
+      if (signs > bestCount
           && sample.cells(i).filter(String::isEmpty).count() * 2 < sample.rows().size()) {
         best = i;
-        most = signs;
+        bestCount = signs;
       }
     }
     return best;
   }
 
-  private long signsIn(int column) {
+  private long countSignNames(int column) {
     return sample.mostly(column, TableStart::isValue)
         ? 0
         : sample
@@ -240,7 +246,7 @@ record ColumnRoles(Sample sample, Template template) {
     if (!template.person().isEmpty()) {
       return template.person().stream()
           .filter(name -> !name.equals(Template.NONE))
-          .map(sample::stated)
+          .map(sample::indexOfColumn)
           .toList();
     }
     List<Integer> devices = devices();
@@ -251,8 +257,8 @@ record ColumnRoles(Sample sample, Template template) {
                     && sample.repeats(i)
                     && (devices.isEmpty() || !sample.heading(i).is("room")))
             .toList();
-    List<Integer> ids = filled(ID_OF_PERSON);
-    return Stream.of(filled(PERSON), repeating.containsAll(ids) ? repeating : ids)
+    List<Integer> ids = nonEmptyColumnsNamed(ID_OF_PERSON);
+    return Stream.of(nonEmptyColumnsNamed(PERSON), repeating.containsAll(ids) ? repeating : ids)
         .filter(columns -> !columns.isEmpty())
         .findFirst()
         .orElse(devices);
@@ -261,18 +267,18 @@ record ColumnRoles(Sample sample, Template template) {
   /// Returns the columns that identify a device. Long cells are excluded, because a phone describes
   /// its device in every row, with details that change.
   private List<Integer> devices() {
-    return filled(DEVICE).stream()
+    return nonEmptyColumnsNamed(DEVICE).stream()
         .filter(i -> sample.mostly(i, cell -> cell.length() <= LONGEST_LABEL))
         .toList();
   }
 
-  private List<Integer> filled(Pattern names) {
+  private List<Integer> nonEmptyColumnsNamed(Pattern names) {
     return sample.named(names).stream()
         .filter(i -> !sample.cells(i).allMatch(String::isEmpty))
         .toList();
   }
 
-  private int first(Pattern names) {
+  private int firstColumnNamed(Pattern names) {
     return sample.named(names).stream().findFirst().orElse(-1);
   }
 }

@@ -90,19 +90,23 @@ public record Fields(
       for (int index : IntStream.range(0, all.size()).boxed().sorted(order).toList()) {
         Field field = all.get(index);
         String name = field.column().name();
-        String taken = unitsByName.get(Column.fold(name));
-        if (taken != null
+        String existingUnit = unitsByName.get(Column.fold(name));
+        if (existingUnit != null
             && !field.listed()
             && !unitsByName.containsKey(Column.fold(field.source()))) {
           name = field.source();
-        } else if (taken != null && !unit(field).isEmpty() && !taken.equals(unit(field))) {
+        } else if (existingUnit != null
+            && !unit(field).isEmpty()
+            && !existingUnit.equals(unit(field))) {
           name += " [" + field.column().unit().orElseThrow() + "]";
         }
-        String free = name;
-        for (int i = 2; unitsByName.putIfAbsent(Column.fold(free), unit(field)) != null; i++) {
-          free = name + " #" + i;
+        String uniqueName = name;
+        for (int i = 2;
+            unitsByName.putIfAbsent(Column.fold(uniqueName), unit(field)) != null;
+            i++) {
+          uniqueName = name + " #" + i;
         }
-        all.set(index, field.named(free));
+        all.set(index, field.named(uniqueName));
       }
       return new Fields(List.copyOf(all), ofColumns, ofItems);
     }

@@ -19,23 +19,23 @@ record Flowsheet(List<Rows.Line> lines, Dialect dialect) implements Rows.Opener 
   private static final int MIN_TIMES = 3;
 
   /// Returns the transposed table if `table` is a flowsheet, and `table` itself otherwise.
-  static Rows.Opener orSame(Rows.Opener table, HeaderHints hints, Runnable check)
-      throws IOException {
+  static Rows.Opener transposeIfFlowsheet(
+      Rows.Opener table, HeaderHints hints, Runnable cancellationCheck) throws IOException {
     List<List<String>> rows = new ArrayList<>();
     try (Rows all = table.open()) {
       long chars = 0;
       int seen = 0;
-      for (Rows.Line row; (row = all.nextFilled(check)) != null; ) {
+      for (Rows.Line row; (row = all.nextFilled(cancellationCheck)) != null; ) {
         if (!rows.isEmpty() || hasTimes(row.cells())) {
           rows.add(row.cells());
         }
         chars += row.text().length();
-        if (chars > MAX_CHARS || (++seen == MAX_TITLE_ROWS && !namesSign(rows, hints))) {
+        if (chars > MAX_CHARS || (++seen == MAX_TITLE_ROWS && !hasVitalSignRow(rows, hints))) {
           return table;
         }
       }
     }
-    if (!namesSign(rows, hints) || (long) rows.size() * rows.getFirst().size() > MAX_CHARS) {
+    if (!hasVitalSignRow(rows, hints) || (long) rows.size() * rows.getFirst().size() > MAX_CHARS) {
       return table;
     }
     List<Rows.Line> lines = new ArrayList<>();
@@ -65,7 +65,7 @@ record Flowsheet(List<Rows.Line> lines, Dialect dialect) implements Rows.Opener 
         && times + MIN_TIMES >= cells.stream().filter(cell -> !cell.isEmpty()).count();
   }
 
-  private static boolean namesSign(List<List<String>> rows, HeaderHints hints) {
+  private static boolean hasVitalSignRow(List<List<String>> rows, HeaderHints hints) {
     return rows.stream()
         .skip(1)
         .limit(MAX_TITLE_ROWS)

@@ -44,7 +44,7 @@ public record Header(
   }
 
   /// The columns that are neither time, person, key, channel, value nor unit.
-  List<Integer> free() {
+  List<Integer> unassignedColumns() {
     return IntStream.range(0, names.size())
         .boxed()
         .filter(i ->

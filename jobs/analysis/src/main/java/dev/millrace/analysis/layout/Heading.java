@@ -63,7 +63,7 @@ record Heading(String written, String name, Optional<String> unit) {
 
   /// Whether the name is generic, such as `value` or `ch1`, and so does not identify the
   /// measurement.
-  boolean saysNothing() {
+  boolean hasGenericName() {
     return withUnitFromName().matches(SAYS_NOTHING);
   }
 }

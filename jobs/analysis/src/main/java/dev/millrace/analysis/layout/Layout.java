@@ -68,7 +68,7 @@ public final class Layout {
         new ColumnRoles(scan.sample(), template()).knowsPersons(header())
             ? Optional.empty()
             : Optional.of(new PersonColumnCandidates(scan.sample(), template(), header()));
-    this.timing = decideRows();
+    this.timing = detectPersonsAndTiming();
     this.fields =
         decideFields(
             timing.isEmpty()
@@ -78,7 +78,8 @@ public final class Layout {
         timing.isPresent()
             && new BeatSourceColumns(scan, timing.get(), warnings::add).rowsAreBeats();
     warnOfUnused();
-    for (int column : columnCandidates.map(PersonColumnCandidates::constant).orElse(List.of())) {
+    for (int column :
+        columnCandidates.map(PersonColumnCandidates::constantLabelColumns).orElse(List.of())) {
       constantLabels.put(Objects.requireNonNull(fields.ofColumns().get(column)).getFirst(), column);
     }
   }
@@ -106,7 +107,7 @@ public final class Layout {
       String file, Rows.Opener written, Template template, Depth depth, Runnable check)
       throws IOException {
     var hints = new MonitorHints(template);
-    Rows.Opener rows = Flowsheet.orSame(written, hints, check);
+    Rows.Opener rows = Flowsheet.transposeIfFlowsheet(written, hints, check);
     TableStart start =
         TableStart.of(file, rows, hints, check).orAfterSettings(file, rows, hints, check);
     Title title = Title.of(start);
@@ -130,9 +131,9 @@ public final class Layout {
 
   /// Determines the persons and then the timing. The persons come first, because times are
   /// consecutive only within one person's rows.
-  private Optional<Timing> decideRows() {
+  private Optional<Timing> detectPersonsAndTiming() {
     try {
-      columnCandidates.ifPresent(PersonColumnCandidates::check);
+      columnCandidates.ifPresent(PersonColumnCandidates::askIfAnyColumnMayIdentifyPersons);
       return Optional.of(Timing.of(scan, text -> warnings.add(Warning.other(text))));
     } catch (AmbiguousFileException open) {
       questions.addAll(open.questions());
@@ -145,22 +146,23 @@ public final class Layout {
     var builder = new Fields.Builder();
     Sample sample = scan.sample();
     boolean waves = heart.containsValue(Field.Use.LEAD) || rate() > FASTEST_WINDOWS_HERTZ;
-    for (int column : header().free()) {
+    for (int column : header().unassignedColumns()) {
       Heading heading = sample.heading(column);
       ColumnProfile profile = scan.scanner().column(column);
       List<Field> found;
       if (!scan.measured().contains(column)) {
-        boolean numbersRows =
-            (ColumnRoles.isIdentifier(heading) || heading.saysNothing()) && !sample.repeats(column);
+        boolean isRowNumber =
+            (ColumnRoles.isIdentifier(heading) || heading.hasGenericName())
+                && !sample.repeats(column);
         found =
             List.of(
                 Field.plain(
                     heading,
                     Column.Type.TEXT,
-                    numbersRows ? Field.Use.ROW_NUMBER : Field.Use.VALUES));
+                    isRowNumber ? Field.Use.ROW_NUMBER : Field.Use.VALUES));
       } else if (heart.containsKey(column)) {
         Field field =
-            template().listed(heading.name()).isPresent()
+            template().findByNameOrAlias(heading.name()).isPresent()
                 ? signResolver.of(heading, profile, Optional.empty()).getFirst()
                 : Field.plain(heading, Column.Type.NUMBER, Field.Use.VALUES);
         found = List.of(field.usedAs(heart.get(column)));
@@ -168,7 +170,7 @@ public final class Layout {
         found =
             (isWave(column) || scan.isHomonym(column)
                     ? List.of(Field.plain(heading, Column.Type.NUMBER, Field.Use.VALUES))
-                    : signResolver.of(heading, profile, scan.hint(column)))
+                    : signResolver.of(heading, profile, scan.fileNameHint(column)))
                 .stream()
                     .map(field ->
                         waves && field.column().numeric() && !field.hasRules()
@@ -217,19 +219,22 @@ public final class Layout {
           Warning.other(
               "most rows have more cells than the header has names: the names count from the left, and the other cells are columns without names"));
     }
-    if (fast() && !timing.orElseThrow().sampling().steady()) {
+    if (hasWaveformRate() && !timing.orElseThrow().sampling().steady()) {
       warnings.add(
           Warning.other(
               "the times are uneven, so the samples count as evenly spaced at %s per second: if you know the rate, add --answer clock.column=none and clock.rate=NUMBER"
                   .formatted(Math.round(rate()))));
     }
     Set<String> unchecked = new LinkedHashSet<>();
-    BiConsumer<List<Integer>, ColumnProfile> look =
-        (own, profile) -> {
-          Field field = fields.all().get(own.getFirst());
+    BiConsumer<List<Integer>, ColumnProfile> inspectField =
+        (fieldIndexes, profile) -> {
+          Field field = fields.all().get(fieldIndexes.getFirst());
           if (field.use() == Field.Use.VALUES && !field.listed() && !field.hasRules()) {
             NameWords words = NameWords.of(field.source());
-            if (field.column().numeric() && profile.hasNumbers() && timing.isPresent() && !fast()) {
+            if (field.column().numeric()
+                && profile.hasNumbers()
+                && timing.isPresent()
+                && !hasWaveformRate()) {
               unchecked.add(field.column().name());
             } else if (!field.column().numeric()
                 && (profile.hasNumbers()
@@ -245,13 +250,14 @@ public final class Layout {
         };
     scan.measured()
         .forEach(column ->
-            look.accept(
+            inspectField.accept(
                 Objects.requireNonNull(fields.ofColumns().get(column)),
                 scan.scanner().column(column)));
     fields
         .ofItems()
-        .forEach((item, own) ->
-            look.accept(own, Objects.requireNonNull(scan.scanner().items().get(item))));
+        .forEach((item, fieldIndexes) ->
+            inspectField.accept(
+                fieldIndexes, Objects.requireNonNull(scan.scanner().items().get(item))));
     if (!unchecked.isEmpty()) {
       warnings.add(
           new Warning(
@@ -274,21 +280,21 @@ public final class Layout {
         fields.all().get(Objects.requireNonNull(fields.ofColumns().get(column)).getFirst());
     return field.use() == Field.Use.VALUES
         && !field.hasRules()
-        && !scan.namesIntervals(column)
+        && !scan.isNamedAsRrIntervals(column)
         && rate() > 0.3
         && scan.intervalUnit(column).isPresent();
   }
 
   /// Throws an exception if the table can't be analysed: questions are unanswered, a required
   /// column is missing, or no column is numeric.
-  public void check() {
+  public void requireAnalysable() {
     if (!questions.isEmpty()) {
       throw new AmbiguousFileException(scan.file(), questions);
     }
     for (Column column : template().columns()) {
       if (column.required().orElse(false)
           && fields.where(field -> field.column().name().equals(column.name())).length == 0) {
-        throw Sample.lacks(scan.file(), column.name());
+        throw Sample.missingColumnError(scan.file(), column.name());
       }
     }
     if (!scan.sample().rows().isEmpty()
@@ -306,7 +312,7 @@ public final class Layout {
   }
 
   /// Whether the sampling rate is high enough for waveforms, whose timestamps may be rounded.
-  public boolean fast() {
+  public boolean hasWaveformRate() {
     return rate() >= EcgAnalysis.MIN_HERTZ;
   }
 

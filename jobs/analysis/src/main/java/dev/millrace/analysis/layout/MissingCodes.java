@@ -30,7 +30,7 @@ public final class MissingCodes {
   /// Whether a cell is a missing-value code.
   ///
   /// @param number the cell's numeric value, or NaN if it is not a number
-  public boolean has(String cell, double number) {
+  public boolean isMissing(String cell, double number) {
     for (double code : numbers) {
       if (code == number) {
         return true;

@@ -44,7 +44,7 @@ record MonitorHints(Template template) implements HeaderHints {
   @Override
   public String key(String name) {
     Heading heading = Heading.of(name);
-    Optional<Column> listed = template.listed(heading.name());
+    Optional<Column> listed = template.findByNameOrAlias(heading.name());
     return (heading.matches(ANY_TIME)
             ? "time"
             : Column.fold(listed.map(Column::name).orElse(heading.name())))

@@ -30,11 +30,11 @@ import java.util.stream.Stream;
 /// distinguish rows with the same time, or the time or a vital sign must jump when its value
 /// changes.
 record PersonColumnCandidates(Sample sample, Template template, Header header) {
-  private static final Pattern NO_PERSON =
+  private static final Pattern NON_PERSON_NAME =
       Pattern.compile(
           ".*(?:status|state|stage|phase|event|quality|activity|position|posture|alarm|comment|note|remark|annotation|marker"
               + "|source|version|device|sensor|mode|rhythm|type|category|sex|gender|zone|day|step|lap|trend|tag)s?");
-  private static final Pattern NAMES_ID =
+  private static final Pattern ID_NAME =
       Pattern.compile("(?i).*(?:id|nr|number|code|key|(?<![a-z])no|#)\\.?");
   private static final Pattern PLAIN_WORD =
       Pattern.compile(
@@ -44,21 +44,22 @@ record PersonColumnCandidates(Sample sample, Template template, Header header) {
 
   /// A change counts as a jump if it exceeds this multiple of the mean change between rows with the
   /// same label.
-  private static final double JUMP = 3;
+  private static final double JUMP_FACTOR = 3;
 
   private static final int MAX_CHOICES = 5;
 
   /// Asks the user about candidate columns whose values change within the first rows.
   ///
   /// @throws AmbiguousFileException if there are any such columns
-  void check() {
+  void askIfAnyColumnMayIdentifyPersons() {
     List<Integer> possible =
-        labels()
+        labelColumns()
             .filter(i ->
                 sample.distinct(i) > 1
                     && sample.distinct(i) * 3 <= sample.rows().size() * 2L
                     && !followsChannel(i))
-            .filter(i -> separates(i) || (!isAboutOther(i) && (looksLikeName(i) || jumpsWith(i))))
+            .filter(i ->
+                separates(i) || (!nameSuggestsNonPerson(i) && (looksLikeName(i) || jumpsWith(i))))
             .sorted(Comparator.comparing(i -> !separates(i)))
             .limit(MAX_CHOICES)
             .toList();
@@ -69,9 +70,9 @@ record PersonColumnCandidates(Sample sample, Template template, Header header) {
 
   /// Returns the label columns whose value is constant in the first rows. Such a column may still
   /// change later in the file.
-  List<Integer> constant() {
-    return labels()
-        .filter(i -> sample.distinct(i) == 1 && !isAboutOther(i))
+  List<Integer> constantLabelColumns() {
+    return labelColumns()
+        .filter(i -> sample.distinct(i) == 1 && !nameSuggestsNonPerson(i))
         .filter(i -> header.wide() || sample.mostly(i, cell -> cell.matches(".*\\d.*")))
         .toList();
   }
@@ -95,18 +96,18 @@ record PersonColumnCandidates(Sample sample, Template template, Header header) {
 
   /// Returns the columns in which at least 90% of the rows have a word or a whole number that is
   /// not a measurement.
-  private Stream<Integer> labels() {
+  private Stream<Integer> labelColumns() {
     var missing = new MissingCodes(template);
     Predicate<String> isLabel =
         cell ->
             SMALL_NUMBER.matcher(cell).matches()
                 || LONG_NUMBER.matcher(cell).matches()
                 || !(cell.isEmpty()
-                    || missing.has(cell, Double.NaN)
+                    || missing.isMissing(cell, Double.NaN)
                     || ColumnProfile.isMeasured(cell)
                     || PLAIN_WORD.matcher(cell).matches()
                     || DateText.isTime(cell));
-    return header.free().stream()
+    return header.unassignedColumns().stream()
         .filter(i -> !isMeasurement(sample.heading(i)) && sample.mostly(i, isLabel))
         .filter(i -> {
           Map<String, Boolean> seen = new HashMap<>();
@@ -118,7 +119,7 @@ record PersonColumnCandidates(Sample sample, Template template, Header header) {
 
   private boolean isMeasurement(Heading heading) {
     NameWords words = heading.words();
-    return template.listed(heading.name()).isPresent()
+    return template.findByNameOrAlias(heading.name()).isPresent()
         || heading.withUnitFromName().unit().flatMap(Units::known).isPresent()
         || words.sign().isPresent()
         || words.namesIntervals()
@@ -136,11 +137,11 @@ record PersonColumnCandidates(Sample sample, Template template, Header header) {
                 <= 3L * sample.rows().size());
   }
 
-  private boolean isAboutOther(int column) {
+  private boolean nameSuggestsNonPerson(int column) {
     Heading heading = sample.heading(column);
-    return heading.matches(NO_PERSON)
+    return heading.matches(NON_PERSON_NAME)
         || (heading.words().has(NameWords.Term.OTHER)
-            && !NAMES_ID.matcher(heading.name()).matches());
+            && !ID_NAME.matcher(heading.name()).matches());
   }
 
   /// Whether a column's value is determined by the channel, as an item code is.
@@ -156,7 +157,7 @@ record PersonColumnCandidates(Sample sample, Template template, Header header) {
   /// Whether a column looks like names or IDs. Waveform samples are long numbers too, but few of
   /// them recur.
   private boolean looksLikeName(int column) {
-    return NAMES_ID.matcher(sample.heading(column).name()).matches()
+    return ID_NAME.matcher(sample.heading(column).name()).matches()
         || !sample.mostly(column, Numbers::isNumber)
         || (sample.mostly(column, LONG_NUMBER.asMatchPredicate())
             && sample.distinct(column) <= Math.max(20, sample.rows().size() / 20));
@@ -176,7 +177,7 @@ record PersonColumnCandidates(Sample sample, Template template, Header header) {
     }
     List<Integer> signs =
         header.wide()
-            ? header.free().stream()
+            ? header.unassignedColumns().stream()
                 .filter(
                     i -> template.column(header.names().get(i)).filter(Column::numeric).isPresent())
                 .toList()
@@ -208,7 +209,7 @@ record PersonColumnCandidates(Sample sample, Template template, Header header) {
         within.accept(Math.abs(values[i] - values[ownBefore]));
       }
     }
-    double jump = JUMP * Math.max(1, within.getAverage());
+    double jump = JUMP_FACTOR * Math.max(1, within.getAverage());
     return within.getCount() > 0
         && between.stream().filter(change -> change > jump).count() * 2 > between.size();
   }

@@ -74,7 +74,7 @@ public record Preview(
   private static Optional<String> failure(Layout layout, List<String> times) {
     try {
       if (layout.questions().isEmpty() && layout.header().wide()) {
-        layout.check();
+        layout.requireAnalysable();
       }
     } catch (UnreadableTableException e) {
       return Optional.ofNullable(e.getMessage());
@@ -99,8 +99,8 @@ public record Preview(
   }
 
   private static Entry entry(
-      Layout layout, String name, Stream<String> cells, List<Integer> own, String role) {
-    List<Field> fields = own.stream().map(layout.fields().all()::get).toList();
+      Layout layout, String name, Stream<String> cells, List<Integer> fieldIndexes, String role) {
+    List<Field> fields = fieldIndexes.stream().map(layout.fields().all()::get).toList();
     return new Entry(
         name,
         cells

@@ -22,13 +22,14 @@ record Sample(String file, List<Heading> headings, List<List<String>> rows, List
   private static final int MAX_CHARS = 1 << 21;
   private static final int FIRST_CELLS = 50;
 
-  static Sample of(Table table, List<Heading> headings, Runnable check) throws IOException {
+  static Sample of(Table table, List<Heading> headings, Runnable checkCancelled)
+      throws IOException {
     var sample = new Sample(table.file(), headings, new ArrayList<>(), new ArrayList<>());
-    try (Table.Cursor cursor = table.open(check)) {
-      int most = Math.min(MAX_ROWS, MAX_CELLS / headings.size());
+    try (Table.Cursor cursor = table.open(checkCancelled)) {
+      int maxRows = Math.min(MAX_ROWS, MAX_CELLS / headings.size());
       long chars = 0;
       for (Table.Row row;
-          sample.rows.size() < most && chars < MAX_CHARS && (row = cursor.next()) != null; ) {
+          sample.rows.size() < maxRows && chars < MAX_CHARS && (row = cursor.next()) != null; ) {
         List<String> cells = row.cells();
         chars += row.line().text().length();
         if (cells != null) {
@@ -53,15 +54,15 @@ record Sample(String file, List<Heading> headings, List<List<String>> rows, List
   }
 
   /// Returns the index of the column that a template refers to by `name`.
-  int stated(String name) {
+  int indexOfColumn(String name) {
     return IntStream.concat(
             columns().filter(i -> heading(i).written().equals(name)),
             columns().filter(i -> heading(i).is(name)))
         .findFirst()
-        .orElseThrow(() -> lacks(file, name));
+        .orElseThrow(() -> missingColumnError(file, name));
   }
 
-  static UnreadableTableException lacks(String file, String column) {
+  static UnreadableTableException missingColumnError(String file, String column) {
     return new UnreadableTableException(
         file, "it has no column '" + column + "'", "use a template that fits the file");
   }
@@ -108,7 +109,7 @@ record Sample(String file, List<Heading> headings, List<List<String>> rows, List
   }
 
   /// Returns the fraction of rows whose difference from the previous row satisfies `test`.
-  double steps(int column, DoublePredicate test) {
+  double shareOfSteps(int column, DoublePredicate test) {
     double[] numbers = numbers(column);
     return IntStream.range(1, numbers.length)
             .filter(i -> test.test(numbers[i] - numbers[i - 1]))
@@ -117,7 +118,7 @@ record Sample(String file, List<Heading> headings, List<List<String>> rows, List
   }
 
   /// Whether a column is a row counter.
-  boolean counts(int column) {
-    return steps(column, step -> step == 1) > 0.8;
+  boolean isRowCounter(int column) {
+    return shareOfSteps(column, step -> step == 1) > 0.8;
   }
 }

@@ -19,30 +19,32 @@ public final class TableRedaction {
   /// to the template. An unknown column could hold names, and a workbook can hold much more than
   /// its table.
   ///
-  /// @param mostLines the maximum number of lines to examine
+  /// @param maxLines the maximum number of lines to examine
   /// @throws dev.millrace.tables.UnreadableTableException if the file is not a table
-  public static boolean isAnonymous(Source file, Template template, long mostLines, Runnable check)
-      throws IOException {
+  public static boolean isAnonymous(
+      Source file, Template template, long maxLines, Runnable checkCancelled) throws IOException {
     Rows.Opener table = OtherFormats.openTable(file, template);
     if (table.dialect().separator().isEmpty()) {
       return false;
     }
-    Layout layout = Layout.detect(file.name(), table, template, Layout.Depth.QUESTIONS, check);
+    Layout layout =
+        Layout.detect(file.name(), table, template, Layout.Depth.QUESTIONS, checkCancelled);
     Header header = layout.header();
     try (Rows rows = table.open()) {
-      Rows.Line first = rows.nextFilled(check);
+      Rows.Line first = rows.nextFilled(checkCancelled);
       List<String> names = layout.table().names();
       boolean anonymous =
           header.person().isEmpty()
               && header.key().isEmpty()
               && !header.time().columns().isEmpty()
-              && header.free().stream()
-                  .allMatch(column -> template.listed(header.names().get(column)).isPresent())
+              && header.unassignedColumns().stream()
+                  .allMatch(
+                      column -> template.findByNameOrAlias(header.names().get(column)).isPresent())
               && first != null
               && first.cells().stream().limit(names.size()).toList().equals(names);
       for (Rows.Line row = first;
-          anonymous && row != null && row.number() <= mostLines;
-          row = rows.nextFilled(check)) {
+          anonymous && row != null && row.number() <= maxLines;
+          row = rows.nextFilled(checkCancelled)) {
         anonymous =
             row.number() <= layout.table().start().lastLine()
                 || row.cells().equals(Objects.requireNonNull(first).cells())
@@ -60,6 +62,8 @@ public final class TableRedaction {
         && TableStart.isValue(header.time().text(cells))
         && cells.stream().skip(header.names().size()).allMatch(String::isEmpty)
         && (header.channel() < 0
-            || template.listed(Heading.of(cells.get(header.channel())).name()).isPresent());
+            || template
+                .findByNameOrAlias(Heading.of(cells.get(header.channel())).name())
+                .isPresent());
   }
 }

@@ -34,13 +34,13 @@ record TableScan(
       Map.of("hf", Pattern.compile("lf"), "pr", Pattern.compile("qrs.*|qtc?"));
 
   static TableScan of(
-      Table table, Title title, Template template, Layout.Depth depth, Runnable check)
+      Table table, Title title, Template template, Layout.Depth depth, Runnable cancellationCheck)
       throws IOException {
-    Sample sample = Sample.of(table, title.headings(table), check);
+    Sample sample = Sample.of(table, title.headings(table), cancellationCheck);
     Header header = new ColumnRoles(sample, template).header();
     var scanner = new TableScanner(table, header, template);
-    scanner.read(table.start().lastLine() + MIN_LINES, depth, check);
-    List<Integer> free = header.free();
+    scanner.read(table.start().lastLine() + MIN_LINES, depth, cancellationCheck);
+    List<Integer> unassignedColumns = header.unassignedColumns();
     return new TableScan(
         table,
         template,
@@ -48,13 +48,13 @@ record TableScan(
         sample,
         header,
         scanner,
-        free.stream()
+        unassignedColumns.stream()
             .filter(i ->
                 header.wide()
                     && !TimeColumns.countsItsUnit(sample, i)
-                    && (free.size() == 1
+                    && (unassignedColumns.size() == 1
                         || template
-                            .listed(header.names().get(i))
+                            .findByNameOrAlias(header.names().get(i))
                             .filter(Column::numeric)
                             .isPresent()
                         || !isAuxiliary(sample, i)))
@@ -65,11 +65,11 @@ record TableScan(
   /// generically named column that looks like a row number or a timestamp.
   private static boolean isAuxiliary(Sample sample, int column) {
     Heading heading = sample.heading(column);
-    boolean rises = sample.steps(column, step -> step >= 0) > 0.95;
+    boolean rises = sample.shareOfSteps(column, step -> step >= 0) > 0.95;
     return ColumnRoles.isIdentifier(heading)
         || (rises && heading.words().has(NameWords.Term.TIME, NameWords.Term.DATE))
-        || (heading.saysNothing()
-            && ((column == 0 && sample.counts(column))
+        || (heading.hasGenericName()
+            && ((column == 0 && sample.isRowCounter(column))
                 || (rises && sample.numbers(column)[0] > 1e6)));
   }
 
@@ -79,9 +79,9 @@ record TableScan(
 
   /// Returns the file's name as a hint for a column, if that column is the only numeric one and has
   /// an uninformative name.
-  Optional<String> hint(int column) {
+  Optional<String> fileNameHint(int column) {
     return measured.size() < MAX_COLUMNS_WITH_HINT
-            && sample.heading(column).saysNothing()
+            && sample.heading(column).hasGenericName()
             && numeric().equals(List.of(column))
         ? Optional.of(file().replaceFirst("(?:\\.\\w{2,4}){1,2}$", ""))
         : Optional.empty();
@@ -94,7 +94,7 @@ record TableScan(
 
   /// Returns the column's name, or the file name if that is more informative.
   String bestName(int column) {
-    return hint(column).orElse(sample.heading(column).name());
+    return fileNameHint(column).orElse(sample.heading(column).name());
   }
 
   /// Whether neighbouring columns show that an abbreviation does not mean the vital sign that it
@@ -122,25 +122,25 @@ record TableScan(
     return numeric().stream()
         .filter(i ->
             intervalUnit(i).isPresent()
-                && (namesIntervals(i)
-                    || (sample.heading(i).saysNothing()
+                && (isNamedAsRrIntervals(i)
+                    || (sample.heading(i).hasGenericName()
                         && scanner.column(i).values().distinct().count() > 1)
                     || measured.size() == 1))
-        .sorted(Comparator.comparing(i -> !namesIntervals(i)))
+        .sorted(Comparator.comparing(i -> !isNamedAsRrIntervals(i)))
         .toList();
   }
 
-  boolean namesIntervals(int column) {
+  boolean isNamedAsRrIntervals(int column) {
     Heading heading = sample.heading(column);
     if (template
-        .listed(heading.written())
-        .or(() -> template.listed(heading.name()))
+        .findByNameOrAlias(heading.written())
+        .or(() -> template.findByNameOrAlias(heading.name()))
         .filter(listed -> listed.name().equals(OptionalSigns.INTERVALS))
         .isPresent()) {
       return true;
     }
     // In a file name, any one matching word is enough.
-    return hint(column)
+    return fileNameHint(column)
         .map(name -> NameWords.of(name).has(NameWords.Term.RR, NameWords.Term.BEAT_INTERVAL))
         .orElseGet(() -> heading.words().namesIntervals());
   }

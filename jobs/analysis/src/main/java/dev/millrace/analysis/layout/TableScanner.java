@@ -19,7 +19,7 @@ import java.util.Objects;
 final class TableScanner {
   private final Table table;
   private final Header header;
-  private final boolean clockStated;
+  private final boolean timeFormatGiven;
   private final MissingCodes missing;
   private final DecimalMark decimal;
   private final TimeFormatDetector clock;
@@ -29,28 +29,28 @@ final class TableScanner {
   TableScanner(Table table, Header header, Template template) {
     this.table = table;
     this.header = header;
-    this.clockStated = template.clock().flatMap(Template.Timing::format).isPresent();
+    this.timeFormatGiven = template.clock().flatMap(Template.Timing::format).isPresent();
     this.missing = new MissingCodes(template);
     this.decimal = new DecimalMark(table.dialect());
     this.clock = new TimeFormatDetector(table.file());
-    header.free().forEach(column -> columns.put(column, new ColumnProfile()));
+    header.unassignedColumns().forEach(column -> columns.put(column, new ColumnProfile()));
   }
 
   /// Reads rows until nothing remains undetermined.
   ///
-  /// @param leastLine all rows up to this line are always read
-  void read(long leastLine, Layout.Depth depth, Runnable check) throws IOException {
-    try (Table.Cursor cursor = table.open(check)) {
+  /// @param lastRequiredLine all rows up to this line are always read
+  void read(long lastRequiredLine, Layout.Depth depth, Runnable checkCancelled) throws IOException {
+    try (Table.Cursor cursor = table.open(checkCancelled)) {
       for (Table.Row row; (row = cursor.next()) != null; ) {
-        boolean late = row.line().number() > leastLine;
-        if (late && settled(depth)) {
+        boolean pastRequiredRows = row.line().number() > lastRequiredLine;
+        if (pastRequiredRows && settled(depth)) {
           return;
         }
         if (row.isData()) {
           decimal.addRow(row);
           List<String> cells = row.cells();
           if (cells != null) {
-            add(row.line().number(), cells, late);
+            add(row.line().number(), cells, pastRequiredRows);
           }
         }
       }
@@ -61,13 +61,14 @@ final class TableScanner {
   /// row, so a complete survey reads all of it.
   private boolean settled(Layout.Depth depth) {
     return decimal.settled()
-        && (clockStated || clock.settled())
+        && (timeFormatGiven || clock.settled())
         && (depth == Layout.Depth.QUESTIONS
-            || (header.wide() && columns.values().stream().noneMatch(ColumnProfile::open)));
+            || (header.wide()
+                && columns.values().stream().noneMatch(ColumnProfile::isUndetermined)));
   }
 
-  private void add(long line, List<String> cells, boolean late) {
-    if (!late || !(clockStated || clock.settled())) {
+  private void add(long line, List<String> cells, boolean pastRequiredRows) {
+    if (!pastRequiredRows || !(timeFormatGiven || clock.settled())) {
       String time = header.time().text(cells);
       clock.add(line, time);
       Quantity.of(time).ifPresent(number -> decimal.addNumber(line, number.number()));
@@ -87,11 +88,11 @@ final class TableScanner {
   }
 
   private void add(long line, String cell, ColumnProfile profile) {
-    if (profile.full()) {
+    if (profile.hasEnoughCells()) {
       if (!decimal.settled() && Numbers.isNumber(cell)) {
         decimal.addNumber(line, cell);
       }
-    } else if (!cell.isEmpty() && !missing.has(cell, Numbers.parse(cell, '.'))) {
+    } else if (!cell.isEmpty() && !missing.isMissing(cell, Numbers.parse(cell, '.'))) {
       profile.add(cell).ifPresent(number -> decimal.addNumber(line, number));
     }
   }

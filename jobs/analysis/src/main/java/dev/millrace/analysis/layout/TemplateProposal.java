@@ -96,7 +96,7 @@ public record TemplateProposal(
     Optional<Template.Timing> given = layout.template().clock();
     TimeColumns time = layout.header().time();
     List<String> names =
-        !time.columns().isEmpty() && time.canBeStated()
+        !time.columns().isEmpty() && time.fitsClockSettings()
             ? time.columns().stream().map(layout.header().names()::get).toList()
             : List.of();
     return new Template.Timing(

@@ -25,7 +25,7 @@ import java.util.stream.Stream;
 public record TimeColumns(List<Integer> columns, List<String> suffixes) {
   static final TimeColumns NONE = new TimeColumns(List.of(), List.of());
 
-  private static final Pattern PLAIN =
+  private static final Pattern PLAIN_TIME_NAME =
       Pattern.compile(
           "(?:elapsed|chart|local|utc|event|date(?:and)?)?time(?:stamp)?(?:utc|local|ms|s|sec|seconds|min)?"
               + "|t|ts|elapsed|epoch|(?:milli)?seconds?|millis|m?secs?|ms|minutes?|hours?|(?:uhr)?zeit(?:stempel)?|(?:recorded|measured)at");
@@ -63,7 +63,7 @@ public record TimeColumns(List<Integer> columns, List<String> suffixes) {
   }
 
   static boolean hasPlainName(Heading heading) {
-    return heading.matches(PLAIN);
+    return heading.matches(PLAIN_TIME_NAME);
   }
 
   public String text(List<String> cells) {
@@ -96,7 +96,7 @@ public record TimeColumns(List<Integer> columns, List<String> suffixes) {
   }
 
   /// Whether these columns can be expressed with the `clock.column` and `clock.date` settings.
-  boolean canBeStated() {
+  boolean fitsClockSettings() {
     return suffixes.equals(List.of("")) || suffixes.equals(List.of(" ", ""));
   }
 
@@ -104,7 +104,7 @@ public record TimeColumns(List<Integer> columns, List<String> suffixes) {
   /// candidate by its name, its contents and how well it tells the rows apart, and returns the
   /// best, or `NONE`.
   static TimeColumns find(Sample sample, Optional<Template.Timing> stated) {
-    Optional<Integer> statedDate = stated.flatMap(Template.Timing::date).map(sample::stated);
+    Optional<Integer> statedDate = stated.flatMap(Template.Timing::date).map(sample::indexOfColumn);
     int date =
         statedDate.orElseGet(() ->
             sample
@@ -124,7 +124,9 @@ public record TimeColumns(List<Integer> columns, List<String> suffixes) {
         i -> of(statedDate.isPresent() || (i != date && hasTimesOfDay(sample, i)) ? date : -1, i);
     Optional<String> name = stated.flatMap(Template.Timing::column);
     if (name.isPresent()) {
-      return name.get().equals(Template.NONE) ? NONE : withDate.apply(sample.stated(name.get()));
+      return name.get().equals(Template.NONE)
+          ? NONE
+          : withDate.apply(sample.indexOfColumn(name.get()));
     }
     Map<TimeColumns, Integer> scores = new LinkedHashMap<>();
     sample
@@ -141,11 +143,15 @@ public record TimeColumns(List<Integer> columns, List<String> suffixes) {
         .ifPresent(parts ->
             scores.put(
                 parts, parts.columns().size() > 2 || !parts.suffixes().contains(DAYS) ? 10 : 7));
-    long most = scores.keySet().stream().mapToLong(time -> time.distinct(sample)).max().orElse(0);
+    long maxDistinctTimes =
+        scores.keySet().stream().mapToLong(time -> time.distinct(sample)).max().orElse(0);
     // Prefer a clock that distinguishes the rows over a coarser one, unless the coarser one
     // includes the date.
     scores.replaceAll((time, score) ->
-        score + (time.distinct(sample) * 2 > most ? 6 : time.distinct(sample) > 1 ? 0 : -3));
+        score
+            + (time.distinct(sample) * 2 > maxDistinctTimes
+                ? 6
+                : time.distinct(sample) > 1 ? 0 : -3));
     return scores.entrySet().stream()
         .max(Map.Entry.comparingByValue())
         .map(Map.Entry::getKey)
@@ -157,8 +163,9 @@ public record TimeColumns(List<Integer> columns, List<String> suffixes) {
   private static boolean risesLikeBeats(Sample sample) {
     return sample.headings().size() == 1
         && sample.rows().size() > 2 * MIN_RISING_ROWS
-        && !sample.counts(0)
-        && sample.steps(0, step -> (step >= 0.2 && step <= 4) || (step >= 200 && step <= 4000))
+        && !sample.isRowCounter(0)
+        && sample.shareOfSteps(
+                0, step -> (step >= 0.2 && step <= 4) || (step >= 200 && step <= 4000))
             > 0.95;
   }
 
@@ -179,7 +186,7 @@ public record TimeColumns(List<Integer> columns, List<String> suffixes) {
   /// minimum would not.
   static boolean countsItsUnit(Sample sample, int column) {
     return sample.heading(column).matches(SHORT_UNIT)
-        && sample.steps(column, step -> step > 0) > 0.8
+        && sample.shareOfSteps(column, step -> step > 0) > 0.8
         && sample.rows().size() >= MIN_RISING_ROWS
         && DoubleStream.of(sample.numbers(column)).anyMatch(number -> number <= 1)
         && DoubleStream.of(sample.numbers(column)).filter(number -> number < 10).count() > 2;
@@ -187,10 +194,10 @@ public record TimeColumns(List<Integer> columns, List<String> suffixes) {
 
   /// Whether a column has rising seconds or milliseconds since 1970.
   private static boolean countsFromEpoch(Sample sample, int column) {
-    return (sample.heading(column).saysNothing()
+    return (sample.heading(column).hasGenericName()
             || !ColumnRoles.isIdentifier(sample.heading(column)))
         && sample.mostly(column, cell -> cell.matches("1\\d{9}(?:\\d{3})?(?:\\.\\d+)?"))
-        && sample.steps(column, step -> step > 0) > 0.9;
+        && sample.shareOfSteps(column, step -> step > 0) > 0.9;
   }
 
   long distinct(Sample sample) {
@@ -202,15 +209,15 @@ public record TimeColumns(List<Integer> columns, List<String> suffixes) {
   private static int score(Sample sample, int column) {
     Heading heading = sample.heading(column);
     NameWords words = heading.withUnitFromName().words();
-    boolean other =
+    boolean namesSomethingElse =
         NameWords.of(heading.withUnitFromName().name()).has(NameWords.Term.OTHER)
             || words.namesIntervals();
-    int named =
+    int nameScore =
         hasPlainName(heading)
                 || countsItsUnit(sample, column)
-                || (heading.saysNothing() && countsFromEpoch(sample, column))
+                || (heading.hasGenericName() && countsFromEpoch(sample, column))
             ? 4
-            : other
+            : namesSomethingElse
                 ? 0
                 : words.has(NameWords.Term.TIME, NameWords.Term.DATE)
                     ? 3
@@ -220,7 +227,7 @@ public record TimeColumns(List<Integer> columns, List<String> suffixes) {
           sample.mostly(
               column, cell -> Stream.ofNullable(DateText.parse(cell)).anyMatch(DateText::timed));
       boolean dateOnly = !timed && sample.mostly(column, cell -> DateText.parse(cell) != null);
-      return other ? (dateOnly ? 0 : 1) : named + (timed ? 8 : dateOnly ? 3 : 7);
+      return namesSomethingElse ? (dateOnly ? 0 : 1) : nameScore + (timed ? 8 : dateOnly ? 3 : 7);
     }
     if (!hasPlainName(heading)
         && sample.rows().size() >= MIN_RISING_ROWS
@@ -229,26 +236,26 @@ public record TimeColumns(List<Integer> columns, List<String> suffixes) {
       // stay and isn't the time of the row.
       return 0;
     }
-    if (named > 0) {
-      boolean falls =
-          sample.steps(column, step -> step < 0) > 0.2
-              && sample.steps(column, step -> step > 0) > 0.2;
+    if (nameScore > 0) {
+      boolean risesAndFalls =
+          sample.shareOfSteps(column, step -> step < 0) > 0.2
+              && sample.shareOfSteps(column, step -> step > 0) > 0.2;
       boolean numbers = sample.mostly(column, cell -> Quantity.of(cell).isPresent());
       boolean unreadable =
           hasPlainName(heading) || sample.mostly(column, cell -> cell.matches(".*\\d.*"));
       // A column named `T` whose values go both up and down is taken for a temperature.
-      return heading.is("t") && falls ? 0 : numbers ? named + 1 : unreadable ? 1 : 0;
+      return heading.is("t") && risesAndFalls ? 0 : numbers ? nameScore + 1 : unreadable ? 1 : 0;
     }
     boolean rises =
         column == 0
             && sample.headings().size() > 1
             && sample.rows().size() >= MIN_RISING_ROWS
-            && sample.steps(column, step -> step > 0) > 0.95;
+            && sample.shareOfSteps(column, step -> step > 0) > 0.95;
     return rises
-            && !other
+            && !namesSomethingElse
             && words.sign().isEmpty()
             && !ColumnRoles.isIdentifier(heading)
-            && (!sample.counts(column) || sample.numbers(column)[0] > 1e9)
+            && (!sample.isRowCounter(column) || sample.numbers(column)[0] > 1e9)
         ? 1
         : 0;
   }

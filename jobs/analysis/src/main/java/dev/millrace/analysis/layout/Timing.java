@@ -41,19 +41,23 @@ public record Timing(RowClock clock, TimeColumns columns, SampleClock sampling, 
   /// @throws AmbiguousFileException if the file does not contain enough information
   static Timing of(TableScan scan, Consumer<String> warnings) {
     Optional<Template.Timing> stated = scan.template().clock();
-    OptionalDouble inTitle = scan.title().perSecond();
+    OptionalDouble rateInTitle = scan.title().perSecond();
     OptionalDouble rate =
-        stated.map(Template.Timing::perSecond).filter(OptionalDouble::isPresent).orElse(inTitle);
+        stated
+            .map(Template.Timing::perSecond)
+            .filter(OptionalDouble::isPresent)
+            .orElse(rateInTitle);
     TimeColumns time = scan.header().time();
-    boolean clockless = time.columns().isEmpty();
-    boolean beats = stated.flatMap(Template.Timing::rate).equals(Optional.of(Template.BEATS));
+    boolean hasNoTimeColumn = time.columns().isEmpty();
+    boolean rowsAreBeatIntervals =
+        stated.flatMap(Template.Timing::rate).equals(Optional.of(Template.BEATS));
     Optional<Integer> intervals =
         scan.intervals().stream()
             .filter(i ->
-                beats
-                    || (clockless
-                        && inTitle.isEmpty()
-                        && scan.namesIntervals(i)
+                rowsAreBeatIntervals
+                    || (hasNoTimeColumn
+                        && rateInTitle.isEmpty()
+                        && scan.isNamedAsRrIntervals(i)
                         && !hasWaves(scan)))
             .findFirst();
     if (intervals.isPresent()) {
@@ -64,19 +68,23 @@ public record Timing(RowClock clock, TimeColumns columns, SampleClock sampling, 
           scan.intervalUnit(intervals.get()).orElseThrow().word(),
           0);
     }
-    String format = clockless ? TimeFormat.SAMPLES.word() : format(scan, rate, warnings);
+    String format = hasNoTimeColumn ? TimeFormat.SAMPLES.word() : format(scan, rate, warnings);
     if (format.equals(TimeFormat.SAMPLES.word())) {
       if (rate.isEmpty()) {
         throw new AmbiguousFileException(scan.file(), rateQuestion(scan));
       }
-      if (inTitle.isPresent() && !inTitle.equals(rate)) {
+      if (rateInTitle.isPresent() && !rateInTitle.equals(rate)) {
         warnings.accept(
             "clock.rate counts, although the title says %s samples per second"
-                .formatted(CsvWriter.plain(inTitle.getAsDouble())));
+                .formatted(CsvWriter.plain(rateInTitle.getAsDouble())));
       }
     }
     return measure(
-        scan, clockless ? RowClock.Basis.ROWS : RowClock.Basis.TIMES, time, format, rate.orElse(0));
+        scan,
+        hasNoTimeColumn ? RowClock.Basis.ROWS : RowClock.Basis.TIMES,
+        time,
+        format,
+        rate.orElse(0));
   }
 
   private static String format(TableScan scan, OptionalDouble rate, Consumer<String> warnings) {
@@ -94,7 +102,9 @@ public record Timing(RowClock clock, TimeColumns columns, SampleClock sampling, 
     String timeUnit = unit.equals("hr") ? "h" : unit;
     Optional<String> stated =
         scan.template().clock().flatMap(Template.Timing::format).filter(times::appliesToTimes);
-    stated.flatMap(TimeFormat::of).ifPresent(format -> times.check(format, timeUnit, warnings));
+    stated
+        .flatMap(TimeFormat::of)
+        .ifPresent(format -> times.warnIfUnitContradictsHeader(format, timeUnit, warnings));
     return stated.orElseGet(() ->
         times.format(
             new TimeFormatDetector.Hints(
@@ -111,7 +121,7 @@ public record Timing(RowClock clock, TimeColumns columns, SampleClock sampling, 
         || scan.numeric().stream()
             .anyMatch(i ->
                 scan.scanner().column(i).changesFrequently()
-                    && !scan.namesIntervals(i)
+                    && !scan.isNamedAsRrIntervals(i)
                     && scan.sample().heading(i).words().sign().isEmpty()
                     && (LeadNames.isLead(scan.bestName(i))
                         || scan.sample().heading(i).matches(WAVE)));

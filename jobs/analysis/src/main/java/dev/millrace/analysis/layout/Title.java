@@ -28,7 +28,7 @@ record Title(
     int rows, OptionalDouble perSecond, Optional<String> start, List<String> names, String unit) {
   private static final int MAX_LINE_CHARS = 4000;
   private static final String NUMBER = "(?<![\\d.])(\\d{1,9}(?:[.,]\\d{1,20})?)";
-  private static final String IS = "\"?\\s*[:=,;\\t][\\s:=\\[\"]*";
+  private static final String KEY_VALUE_SEPARATOR = "\"?\\s*[:=,;\\t][\\s:=\\[\"]*";
   private static final Pattern RATE =
       Pattern.compile(
           "(?i)(?:sampl(?:e|ing)[ _]?(?:rate|freq[a-z]*)|\\bfs\\b|\\bsrate|abtast[a-z]+)(?:[\\W_]|hz|in){1,12}?"
@@ -45,20 +45,24 @@ record Title(
               + NUMBER
               + " ?(ms|msec|s|sec|seconds?|min|minutes?)\\b");
   private static final Pattern START =
-      Pattern.compile("(?i)^\\W*(?:start|record|begin|aufzeichnung)[a-z _]*" + IS + "([^\"]*\\w)");
+      Pattern.compile(
+          "(?i)^\\W*(?:start|record|begin|aufzeichnung)[a-z _]*"
+              + KEY_VALUE_SEPARATOR
+              + "([^\"]*\\w)");
   private static final Pattern NAMES =
       Pattern.compile(
           "(?i)(?:^\\W*|\")(?:labels|columns?|channels?|signals?|leads?|ableitung)"
-              + IS
+              + KEY_VALUE_SEPARATOR
               + "(\\p{L}[^]]*)");
 
   /// Matches the name in one entry of a YAML list of channels.
   private static final Pattern LISTED_NAME =
       Pattern.compile("(?i)^[\\s-]+(?:name|label): ?[\"']?([^\"']*[^\"'\\s])");
 
-  private static final Pattern SENSORS = Pattern.compile("(?i)\"sensors?" + IS + "([^]]*)");
+  private static final Pattern SENSORS =
+      Pattern.compile("(?i)\"sensors?" + KEY_VALUE_SEPARATOR + "([^]]*)");
   private static final Pattern UNIT =
-      Pattern.compile("(?i)^\\W*(?:units?|einheit)" + IS + "([^\\s,;\"]+)");
+      Pattern.compile("(?i)^\\W*(?:units?|einheit)" + KEY_VALUE_SEPARATOR + "([^\\s,;\"]+)");
 
   static Title of(TableStart start) {
     return preamble(start)
@@ -100,7 +104,7 @@ record Title(
     return new Title(
         0,
         rate,
-        find(lines, START).map(match -> match.group(1)).filter(Title::isClearDate),
+        find(lines, START).map(match -> match.group(1)).filter(Title::isUnambiguousDateTime),
         names,
         find(lines, UNIT).map(match -> match.group(1)).orElse(""));
   }
@@ -118,7 +122,7 @@ record Title(
         seconds > 1e9 && seconds < 4e9
             ? Instant.ofEpochMilli(Math.round(seconds * 1000)).toString()
             : first.getFirst();
-    if (!isClearDate(start) || !isRate(next)) {
+    if (!isUnambiguousDateTime(start) || !isRate(next)) {
       return Optional.empty();
     }
     return Optional.of(
@@ -136,7 +140,7 @@ record Title(
     return perSecond >= 1e-6 && perSecond <= 1e6;
   }
 
-  private static boolean isClearDate(String text) {
+  private static boolean isUnambiguousDateTime(String text) {
     DateText date = DateText.parse(text);
     return date != null && date.timed() && date.fixedOrder().isPresent();
   }

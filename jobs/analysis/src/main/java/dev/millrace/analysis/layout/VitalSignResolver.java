@@ -27,7 +27,7 @@ import java.util.stream.Stream;
 record VitalSignResolver(Template template, Consumer<Warning> warnings) {
   /// Matches the names of wearable devices, whose temperature readings are far below that of a
   /// healthy body.
-  private static final Pattern OF_DEVICE =
+  private static final Pattern WEARABLE_NAME =
       Pattern.compile("(?i)(?<![a-z])(?:ring|watch|band|patch|strap|case)");
 
   private static final List<String> PRESSURE_PARTS = List.of("Sys", "Dias", "Mean");
@@ -45,10 +45,10 @@ record VitalSignResolver(Template template, Consumer<Warning> warnings) {
     NameWords words = hint.map(NameWords::of).orElseGet(heading::words);
     Optional<Column> listed =
         template
-            .listed(heading.written())
+            .findByNameOrAlias(heading.written())
             .or(() ->
                 template
-                    .listed(withoutUnit(heading).name())
+                    .findByNameOrAlias(withoutUnit(heading).name())
                     .filter(column -> !words.has(NameWords.Term.OTHER) || !isStandard(column)));
     if (profile.pressureParts() > 0
         && listed.isEmpty()
@@ -56,15 +56,15 @@ record VitalSignResolver(Template template, Consumer<Warning> warnings) {
         && (words.namesPressure() || profile.mostlyBetween(40, 300))) {
       return pressures(heading, words.pressurePrefix(), profile.pressureParts());
     }
-    if (profile.mostlyTwos()
+    if (profile.mostlyHasTwoNumbers()
         && listed.isEmpty()
         && words.namesPressure()
         && words.sign().isEmpty()
         && !words.has(NameWords.Term.OTHER)) {
       return pressures(heading, words.pressurePrefix(), 2);
     }
-    Optional<Column> found = listed.or(() -> words.sign().flatMap(template::listed));
-    boolean sure = listed.isPresent() || (words.understood() && hint.isEmpty());
+    Optional<Column> found = listed.or(() -> words.sign().flatMap(template::findByNameOrAlias));
+    boolean nameIsCertain = listed.isPresent() || (words.understood() && hint.isEmpty());
     if (found.flatMap(Column::news2).equals(Optional.of(Column.Parameter.OXYGEN))) {
       // Unless the name says that the oxygen is inspired, a pressure may be the partial pressure in
       // the blood.
@@ -76,13 +76,13 @@ record VitalSignResolver(Template template, Consumer<Warning> warnings) {
           || !profile.numeric()
           || !profile.mostlyBetween(80, 100)) {
         return List.of(
-            sure
+            nameIsCertain
                 ? oxygen(heading, found.orElseThrow(), profile, listed.isPresent())
                 : plain(heading, profile));
       }
-      found = template.listed("SpO2");
+      found = template.findByNameOrAlias("SpO2");
       listed = Optional.empty();
-      sure = false;
+      nameIsCertain = false;
     }
     if (found.isEmpty()
         || (listed.isEmpty()
@@ -95,20 +95,20 @@ record VitalSignResolver(Template template, Consumer<Warning> warnings) {
     boolean ambiguous =
         listed.isEmpty() && words.has(NameWords.Term.RR) && profile.values().count() > 0;
     if (field.isEmpty()
-        || ((!sure || ambiguous)
+        || ((!nameIsCertain || ambiguous)
             && !isTypical(field.get(), profile)
             && (ambiguous || !isCritical(field.get(), profile)))) {
       return List.of(plain(heading, profile));
     }
-    return List.of(accept(heading, found.get(), field.get(), profile, sure));
+    return List.of(warnOfAssumptions(heading, found.get(), field.get(), profile, nameIsCertain));
   }
 
   /// Reports any assumptions that were made in identifying a vital sign, and returns the field to
   /// use for it.
-  private Field accept(
-      Heading heading, Column sign, Field field, ColumnProfile profile, boolean sure) {
+  private Field warnOfAssumptions(
+      Heading heading, Column sign, Field field, ColumnProfile profile, boolean nameIsCertain) {
     boolean unusual = isStandard(sign) && isFarTooLow(field, profile);
-    if (!sure || unusual) {
+    if (!nameIsCertain || unusual) {
       String text =
           "%s is read as %s%s: if that is wrong, add --answer %s"
               .formatted(
@@ -152,7 +152,7 @@ record VitalSignResolver(Template template, Consumer<Warning> warnings) {
             new Field(
                 heading.name() + " " + part,
                 template
-                    .listed(prefix + part)
+                    .findByNameOrAlias(prefix + part)
                     .orElseGet(
                         () -> Column.plain(prefix + part, heading.unit(), Column.Type.NUMBER)),
                 Field.Use.VALUES,
@@ -324,7 +324,7 @@ record VitalSignResolver(Template template, Consumer<Warning> warnings) {
       case SPO2 -> profile.mostlyBetween(20, 100);
       case RESPIRATION -> profile.mostlyBetween(2, 90);
       case TEMPERATURE ->
-          profile.mostlyBetween(28, 45) && !OF_DEVICE.matcher(field.source()).find();
+          profile.mostlyBetween(28, 45) && !WEARABLE_NAME.matcher(field.source()).find();
       case OXYGEN, CONSCIOUSNESS -> false;
       case null -> profile.mostlyBetween(15, 250);
     };

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /// either side of it. See `docs/design/analysis.md`.
 final class AsystoleFilter {
   /// A wave is weak if its strength is below this fraction of that of the neighbouring beats.
-  private static final double WEAK = 0.5;
+  private static final double WEAK_STRENGTH_RATIO = 0.5;
 
   /// Weak waves in a shorter period are kept, because removing them would not create a pause.
   private static final double MIN_SECONDS = 3;
@@ -24,51 +24,58 @@ final class AsystoleFilter {
 
   /// A model of the last beats before a standstill that continues past the end of the previous
   /// block.
-  private @Nullable BeatModel carried;
+  private @Nullable BeatModel previousBlockModel;
 
   /// Filters the waves of the next block, returning those that are beats.
   List<Candidate> removeFrom(List<Candidate> waves, LeadSamples samples) {
     List<Candidate> beats =
         new ArrayList<>(
-            scan(scan(afterCarried(waves, samples), samples).reversed(), samples).reversed());
+            filterWeakRuns(
+                    filterWeakRuns(filterContinuedStandstill(waves, samples), samples).reversed(),
+                    samples)
+                .reversed());
     if (beats.size() >= MIN_MODEL_BEATS) {
-      carried =
+      previousBlockModel =
           samples.seconds() - beats.getLast().seconds() < MIN_SECONDS
               ? null
-              : new BeatModel(last(beats), samples);
+              : new BeatModel(lastModelBeats(beats), samples);
     }
     return beats;
   }
 
-  private List<Candidate> afterCarried(List<Candidate> waves, LeadSamples samples) {
-    BeatModel model = carried;
+  private List<Candidate> filterContinuedStandstill(List<Candidate> waves, LeadSamples samples) {
+    BeatModel model = previousBlockModel;
     if (model == null) {
       return waves;
     }
     List<Candidate> weak =
-        waves.stream().takeWhile(wave -> wave.strength() < WEAK * model.strength).toList();
+        waves.stream()
+            .takeWhile(wave -> wave.strength() < WEAK_STRENGTH_RATIO * model.strength)
+            .toList();
     return Stream.concat(model.beatsAmong(weak, samples).stream(), waves.stream().skip(weak.size()))
         .toList();
   }
 
-  private static List<Candidate> last(List<Candidate> beats) {
+  private static List<Candidate> lastModelBeats(List<Candidate> beats) {
     return beats.subList(Math.max(0, beats.size() - MODEL_BEATS), beats.size());
   }
 
   /// Compares each run of weak waves with the beats that precede it in the list.
-  private static List<Candidate> scan(List<Candidate> waves, LeadSamples samples) {
+  private static List<Candidate> filterWeakRuns(List<Candidate> waves, LeadSamples samples) {
     List<Candidate> kept = new ArrayList<>();
     for (int from = 0, to; from < waves.size(); from = to) {
-      List<Candidate> models = last(kept);
+      List<Candidate> modelBeats = lastModelBeats(kept);
       to = from;
-      while (to < waves.size() && isWeak(waves.get(to), models)) {
+      while (to < waves.size() && isWeak(waves.get(to), modelBeats)) {
         to++;
       }
       if (to > from
           && Math.abs(
-                  waves.get(Math.min(to, waves.size() - 1)).seconds() - models.getLast().seconds())
+                  waves.get(Math.min(to, waves.size() - 1)).seconds()
+                      - modelBeats.getLast().seconds())
               >= MIN_SECONDS) {
-        kept.addAll(new BeatModel(models, samples).beatsAmong(waves.subList(from, to), samples));
+        kept.addAll(
+            new BeatModel(modelBeats, samples).beatsAmong(waves.subList(from, to), samples));
       } else {
         to = Math.max(to, from + 1);
         kept.addAll(waves.subList(from, to));
@@ -77,11 +84,11 @@ final class AsystoleFilter {
     return kept;
   }
 
-  private static boolean isWeak(Candidate wave, List<Candidate> models) {
+  private static boolean isWeak(Candidate wave, List<Candidate> modelBeats) {
     int stronger = 0;
-    for (int i = 0; i < models.size(); i++) {
-      stronger += wave.strength() < WEAK * models.get(i).strength() ? 1 : 0;
+    for (int i = 0; i < modelBeats.size(); i++) {
+      stronger += wave.strength() < WEAK_STRENGTH_RATIO * modelBeats.get(i).strength() ? 1 : 0;
     }
-    return stronger >= MIN_MODEL_BEATS && 4 * stronger > models.size();
+    return stronger >= MIN_MODEL_BEATS && 4 * stronger > modelBeats.size();
   }
 }

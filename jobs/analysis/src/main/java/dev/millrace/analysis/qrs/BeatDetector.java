@@ -36,25 +36,25 @@ final class BeatDetector {
 
   /// A wave's score is reduced if its sharpness is below this fraction of the sharpness of nearby
   /// beats.
-  private static final double BLUNT = 0.8;
+  private static final double MIN_SHARPNESS_RATIO = 0.8;
 
   private static final double BLUNT_WEIGHT = 2;
 
   /// An interval has no cost if it is between `SHORT` and `LONG` times the usual interval.
-  private static final double SHORT = 0.6;
+  private static final double SHORT_INTERVAL_RATIO = 0.6;
 
-  private static final double LONG = 1.3;
+  private static final double LONG_INTERVAL_RATIO = 1.3;
   private static final double SHORT_WEIGHT = 0.5;
   private static final double PAUSE_COST = 1.5;
 
   /// Above this ratio of background to level, an extra wave is more likely noise than a beat.
-  private static final double QUIET = 0.06;
+  private static final double QUIET_BACKGROUND_RATIO = 0.06;
 
   private static final double NOISY_SHORT_WEIGHT = 15;
 
   /// A wave next to a beat may be that beat's P or T wave if it has less than this fraction of the
   /// beat's curvature.
-  private static final double MINOR = 0.45;
+  private static final double MINOR_WAVE_RATIO = 0.45;
 
   private static final double MINOR_WEIGHT = 2;
 
@@ -79,7 +79,7 @@ final class BeatDetector {
   private static final double P_WAVE_SECONDS = 0.3;
 
   /// How many beats on each side count as nearby.
-  private static final int NEARBY = 8;
+  private static final int NEARBY_BEATS = 8;
 
   private final List<Candidate> candidates;
   private final LeadSamples samples;
@@ -111,7 +111,7 @@ final class BeatDetector {
       int middle = Math.clamp(i, 1, means.length - 2);
       means[i] = (seconds[middle + 1] - seconds[middle - 1]) / 2;
     }
-    return Medians.movingMedian(means, NEARBY);
+    return Medians.movingMedian(means, NEARBY_BEATS);
   }
 
   private List<Candidate> detect() {
@@ -119,7 +119,7 @@ final class BeatDetector {
         scores, i -> score(candidates.get(i), FIRST_THRESHOLD * candidates.get(i).level()));
     List<Candidate> beats = waveFilter.removeFrom(bestSequence());
     if (beats.size() >= 3) {
-      learnFrom(beats);
+      rescoreUsing(beats);
       beats = waveFilter.removeFrom(bestSequence());
     }
     return withoutNoise(beats);
@@ -130,12 +130,13 @@ final class BeatDetector {
     return Math.min(HIGHEST_SCORE, StrictMath.log(ratio));
   }
 
-  private void learnFrom(List<Candidate> beats) {
+  private void rescoreUsing(List<Candidate> beats) {
     double[] strengths = beats.stream().mapToDouble(Candidate::strength).toArray();
-    double[] levels = Medians.lowerSide(strengths, NEARBY);
+    double[] levels = Medians.lowerSide(strengths, NEARBY_BEATS);
     double[] usual = usualIntervals(beats.stream().mapToDouble(Candidate::seconds).toArray());
     double[] sharpness =
-        Medians.movingMedian(beats.stream().mapToDouble(Candidate::sharpness).toArray(), NEARBY);
+        Medians.movingMedian(
+            beats.stream().mapToDouble(Candidate::sharpness).toArray(), NEARBY_BEATS);
     int near = 0;
     for (int i = 0; i < scores.length; i++) {
       Candidate candidate = candidates.get(i);
@@ -147,8 +148,9 @@ final class BeatDetector {
       scores[i] =
           score(candidate, SECOND_THRESHOLD * levels[near])
               + LIKENESS_WEIGHT * (likeness - NEUTRAL_LIKENESS)
-              - BLUNT_WEIGHT * excess(BLUNT * sharpness[near] / candidate.sharpness());
-      scores[i] -= AFTER_WEIGHT * afterSharper(i);
+              - BLUNT_WEIGHT
+                  * logAboveOne(MIN_SHARPNESS_RATIO * sharpness[near] / candidate.sharpness());
+      scores[i] -= AFTER_WEIGHT * tWavePenalty(i);
       intervals[i] = usual[near];
     }
   }
@@ -158,7 +160,9 @@ final class BeatDetector {
   static double similarity(Candidate candidate, List<Candidate> beats, int near) {
     double best = 0;
     double second = 0;
-    for (int i = Math.max(0, near - 2 * NEARBY); i <= near + 2 * NEARBY && i < beats.size(); i++) {
+    for (int i = Math.max(0, near - 2 * NEARBY_BEATS);
+        i <= near + 2 * NEARBY_BEATS && i < beats.size();
+        i++) {
       if (Math.abs(beats.get(i).seconds() - candidate.seconds()) >= REFRACTORY_SECONDS) {
         double correlation = candidate.shape().correlation(beats.get(i).shape());
         if (correlation > second) {
@@ -221,15 +225,17 @@ final class BeatDetector {
     double seconds = second.seconds() - first.seconds();
     double cost = pauseCost(seconds, to);
     if (intervals[to] > 0) {
-      double noise = Math.max(0, second.background() / second.level() - QUIET);
-      cost += (SHORT_WEIGHT + NOISY_SHORT_WEIGHT * noise) * excess(SHORT * intervals[to] / seconds);
+      double noise = Math.max(0, second.background() / second.level() - QUIET_BACKGROUND_RATIO);
+      cost +=
+          (SHORT_WEIGHT + NOISY_SHORT_WEIGHT * noise)
+              * logAboveOne(SHORT_INTERVAL_RATIO * intervals[to] / seconds);
     }
     if (seconds < T_WAVE_END_SECONDS && !waveFilter.isBeatAfter(second, first)) {
       double weight = (T_WAVE_END_SECONDS - seconds) / (T_WAVE_END_SECONDS - T_WAVE_SECONDS);
-      cost += MINOR_WEIGHT * Math.min(1, weight) * minor(second, first);
+      cost += MINOR_WEIGHT * Math.min(1, weight) * minorWavePenalty(second, first);
     }
     if (seconds < P_WAVE_SECONDS) {
-      cost += MINOR_WEIGHT * minor(first, second);
+      cost += MINOR_WEIGHT * minorWavePenalty(first, second);
     }
     return cost;
   }
@@ -240,19 +246,21 @@ final class BeatDetector {
     if (intervals[at] == 0) {
       return 0;
     }
-    return PAUSE_COST * Math.clamp((seconds / intervals[at] - LONG) / (2 - LONG), 0.0, 1.0);
+    return PAUSE_COST
+        * Math.clamp(
+            (seconds / intervals[at] - LONG_INTERVAL_RATIO) / (2 - LONG_INTERVAL_RATIO), 0.0, 1.0);
   }
 
   /// How much weaker and blunter a wave is than the beat beside it, as its P or T wave would be.
-  private static double minor(Candidate wave, Candidate beat) {
+  private static double minorWavePenalty(Candidate wave, Candidate beat) {
     double weaker = Math.min(beat.strength(), beat.level()) / wave.strength();
-    return excess(MINOR * weaker * beat.sharpness() / wave.sharpness());
+    return logAboveOne(MINOR_WAVE_RATIO * weaker * beat.sharpness() / wave.sharpness());
   }
 
   /// Measures how much sharper a wave shortly before a candidate is. This catches the T wave of a
   /// small ventricular beat, which can be larger than the beat itself and can resemble the normal
   /// beats.
-  private double afterSharper(int index) {
+  private double tWavePenalty(int index) {
     Candidate wave = candidates.get(index);
     double most = 1;
     for (int i = index - 1;
@@ -263,10 +271,10 @@ final class BeatDetector {
         most = Math.max(most, before.sharpness() / wave.sharpness());
       }
     }
-    return excess(most);
+    return logAboveOne(most);
   }
 
-  private static double excess(double ratio) {
+  private static double logAboveOne(double ratio) {
     return ratio > 1 ? StrictMath.log(ratio) : 0;
   }
 
@@ -283,11 +291,11 @@ final class BeatDetector {
         repeats[i] = Math.max(repeats[i], shape.correlation(beats.get(i - 2).shape()));
       }
     }
-    double[] contrast = Medians.movingMedian(contrasts, 2 * NEARBY);
+    double[] contrast = Medians.movingMedian(contrasts, 2 * NEARBY_BEATS);
     List<Candidate> kept = new ArrayList<>();
     for (int i = 0; i < repeats.length; i++) {
       if (contrast[i] >= NOISE_CONTRAST
-          || Medians.of(repeats, i - 2 * NEARBY, 4 * NEARBY + 1) >= NOISE_LIKENESS) {
+          || Medians.of(repeats, i - 2 * NEARBY_BEATS, 4 * NEARBY_BEATS + 1) >= NOISE_LIKENESS) {
         kept.add(beats.get(i));
       }
     }

@@ -26,17 +26,17 @@ final class BeatModel {
   /// A wave that doesn't match the reference P waves is always kept if it is stronger than this
   /// fraction of a beat. Weaker waves are judged by their common shape if there are at least
   /// `MIN_FAINT_WAVES` in a row.
-  private static final double FAINT = 0.3;
+  private static final double FAINT_STRENGTH_RATIO = 0.3;
 
   private static final int MIN_FAINT_WAVES = 8;
 
   /// Isolated waves weaker than this fraction of a beat are noise, and must not split a pause in
   /// two.
-  private static final double STRAY = 0.06;
+  private static final double STRAY_STRENGTH_RATIO = 0.06;
 
   /// Below this fraction of a beat, noise may resemble a beat by chance, so a wave must have
   /// exactly the beat's form.
-  private static final double NOISE = 0.03;
+  private static final double NOISE_STRENGTH_RATIO = 0.03;
 
   /// A P wave's frequency stays below `BLUNT_HERTZ`, and below `BLUNTER` times the frequency of its
   /// beat.
@@ -46,7 +46,7 @@ final class BeatModel {
 
   /// Weak waves with this multiple of the model's frequency are normal beats next to large
   /// ventricular ones.
-  private static final double NARROWER = 1.25;
+  private static final double NARROWER_FREQUENCY_RATIO = 1.25;
 
   /// A real beat is followed, after `T_SECONDS`, by a T wave of at least `T_SHARE` times its size.
   private static final double T_SECONDS = 0.27;
@@ -58,16 +58,16 @@ final class BeatModel {
   private static final int NEARBY = 9;
 
   final double strength;
-  private final Shape usual;
+  private final Shape medianBeatShape;
   private final Shape unfiltered;
   private final boolean trusted;
 
   /// The median shapes from 100 to 340 ms before the beats.
-  private final List<Shape> atrial;
+  private final List<Shape> pWaveShapes;
 
   BeatModel(List<Candidate> beats, LeadSamples samples) {
     this.strength = Medians.of(beats.stream().mapToDouble(Candidate::strength).toArray());
-    this.usual = median(beats);
+    this.medianBeatShape = median(beats);
     this.unfiltered = median(beats, samples, 0, P_WIDTH_SECONDS);
     this.trusted =
         Medians.of(
@@ -75,7 +75,7 @@ final class BeatModel {
                     .mapToDouble(i -> BeatDetector.similarity(beats.get(i), beats, i))
                     .toArray())
             >= RECURRING;
-    this.atrial =
+    this.pWaveShapes =
         IntStream.rangeClosed(20, 68)
             .mapToObj(step -> median(beats, samples, -0.005 * step, P_WIDTH_SECONDS))
             .toList();
@@ -96,29 +96,30 @@ final class BeatModel {
 
   private boolean isBeat(Candidate wave, List<Candidate> nearby, LeadSamples samples) {
     Shape shape = median(nearby);
-    if (shape.hertz() > NARROWER * usual.hertz()
-        && wave.strength() > STRAY * strength
+    if (shape.hertz() > NARROWER_FREQUENCY_RATIO * medianBeatShape.hertz()
+        && wave.strength() > STRAY_STRENGTH_RATIO * strength
         && areOfOneKind(nearby, shape)) {
       return true;
     }
     Shape raw = median(nearby, samples, 0, P_WIDTH_SECONDS);
-    double likeBeat = Math.max(shape.correlation(usual), wave.shape().correlation(usual));
-    if (atrial.stream()
+    double likeBeat =
+        Math.max(shape.correlation(medianBeatShape), wave.shape().correlation(medianBeatShape));
+    if (pWaveShapes.stream()
         .anyMatch(
             p -> p.distance(raw) < SAME_P && p.correlation(raw) > unfiltered.correlation(raw))) {
       return false;
     }
-    if (likeBeat >= SAME_FORM || wave.strength() > FAINT * strength) {
+    if (likeBeat >= SAME_FORM || wave.strength() > FAINT_STRENGTH_RATIO * strength) {
       return true;
     }
-    if (wave.strength() < NOISE * strength) {
+    if (wave.strength() < NOISE_STRENGTH_RATIO * strength) {
       return false;
     }
     if (nearby.size() < MIN_FAINT_WAVES) {
-      return wave.strength() > STRAY * strength || likeBeat >= ONE_KIND;
+      return wave.strength() > STRAY_STRENGTH_RATIO * strength || likeBeat >= ONE_KIND;
     }
     return areOfOneKind(nearby, shape)
-        && (shape.hertz() > Math.min(BLUNT_HERTZ, BLUNTER * usual.hertz())
+        && (shape.hertz() > Math.min(BLUNT_HERTZ, BLUNTER * medianBeatShape.hertz())
             || median(nearby, samples, T_SECONDS, T_WIDTH_SECONDS).size() > T_SHARE * raw.size());
   }
 

@@ -74,15 +74,16 @@ record BeatTemplate(
 
   /// Tests the width of the most prominent wave 110 to 220 ms before the beats.
   private static boolean hasSharpP(LeadSamples samples, double[] times) {
-    double lead =
+    double offsetSeconds =
         IntStream.rangeClosed(11, 22)
             .mapToObj(step -> step / 100.0)
             .max(
                 Comparator.comparingDouble(
                     seconds -> median(times, time -> prominence(samples, time - seconds))))
             .orElseThrow();
-    return median(times, time -> fall(samples, time - lead, P_HALF_SECONDS))
-        < MAX_P_FALL_RATIO * median(times, time -> fall(samples, time - lead, P_HALF_SECONDS / 2));
+    return median(times, time -> fall(samples, time - offsetSeconds, P_HALF_SECONDS))
+        < MAX_P_FALL_RATIO
+            * median(times, time -> fall(samples, time - offsetSeconds, P_HALF_SECONDS / 2));
   }
 
   private static double median(double[] times, DoubleUnaryOperator measure) {
@@ -117,7 +118,7 @@ record BeatTemplate(
   }
 
   /// Whether these beats are faster and wider than the normal ones, and have another shape.
-  boolean isVentricularBeside(BeatTemplate normal) {
+  boolean isVentricularComparedTo(BeatTemplate normal) {
     return intervalSeconds < RUN_INTERVAL * normal.intervalSeconds
         && shape.hertz() < RUN_HERTZ * normal.shape.hertz()
         && !resembles(normal);

@@ -26,36 +26,37 @@ final class Blocks {
   private static final double SHORTEST_RUN_SECONDS = 1;
 
   private final double hertz;
-  private final int factor;
+  private final int downsamplingFactor;
   private final QrsFinder.Listener listener;
   private final double[][] block;
   private final List<AsystoleFilter> asystoleFilter;
   private final Map<Integer, BeatTemplate> lastNormal = new HashMap<>();
   private final int marginCount;
   private int count;
-  private int summed;
+  private int samplesInCurrentSum;
 
   /// The number of the first sample in the block.
   private long start;
 
   /// Beats and gaps before this time have already been passed to the listener.
-  private double takenSeconds;
+  private double reportedUntilSeconds;
 
   Blocks(int leads, double hertz, QrsFinder.Listener listener) {
     this.hertz = hertz;
-    this.factor = Math.max(1, (int) (hertz / WORKING_HERTZ));
+    this.downsamplingFactor = Math.max(1, (int) (hertz / WORKING_HERTZ));
     this.listener = listener;
-    this.block = new double[leads][(int) (BLOCK_SECONDS * hertz / factor)];
+    this.block = new double[leads][(int) (BLOCK_SECONDS * hertz / downsamplingFactor)];
     this.asystoleFilter = Stream.generate(AsystoleFilter::new).limit(leads).toList();
-    this.marginCount = (int) (MARGIN_SECONDS * hertz / factor);
+    this.marginCount = (int) (MARGIN_SECONDS * hertz / downsamplingFactor);
   }
 
   void add(double[] values) {
     for (int lead = 0; lead < block.length; lead++) {
-      block[lead][count] = summed == 0 ? values[lead] : block[lead][count] + values[lead];
+      block[lead][count] =
+          samplesInCurrentSum == 0 ? values[lead] : block[lead][count] + values[lead];
     }
-    if (++summed == factor) {
-      summed = 0;
+    if (++samplesInCurrentSum == downsamplingFactor) {
+      samplesInCurrentSum = 0;
       if (++count == block[0].length) {
         endBlock();
       }
@@ -65,13 +66,14 @@ final class Blocks {
   /// Adds a range of the samples of each lead.
   void addAll(double[][] leads, int from, int to) {
     for (int at = from; at < to; ) {
-      int length = Math.min(to - at, (block[0].length - count) * factor - summed);
+      int length =
+          Math.min(to - at, (block[0].length - count) * downsamplingFactor - samplesInCurrentSum);
       for (int lead = 0; lead < block.length; lead++) {
         sum(leads[lead], at, length, block[lead]);
       }
       at += length;
-      count += (summed + length) / factor;
-      summed = (summed + length) % factor;
+      count += (samplesInCurrentSum + length) / downsamplingFactor;
+      samplesInCurrentSum = (samplesInCurrentSum + length) % downsamplingFactor;
       if (count == block[0].length) {
         endBlock();
       }
@@ -80,10 +82,10 @@ final class Blocks {
 
   private void sum(double[] samples, int from, int length, double[] sums) {
     int index = count;
-    int phase = summed;
+    int phase = samplesInCurrentSum;
     for (int i = from; i < from + length; i++) {
       sums[index] = phase == 0 ? samples[i] : sums[index] + samples[i];
-      if (++phase == factor) {
+      if (++phase == downsamplingFactor) {
         phase = 0;
         index++;
       }
@@ -92,22 +94,22 @@ final class Blocks {
 
   /// Ends the run. The next run begins at `nextSample`.
   void endRun(long nextSample) {
-    if (count * factor >= SHORTEST_RUN_SECONDS * hertz) {
+    if (count * downsamplingFactor >= SHORTEST_RUN_SECONDS * hertz) {
       detect(Double.POSITIVE_INFINITY);
     }
     start = nextSample;
     count = 0;
-    summed = 0;
-    takenSeconds = 0;
+    samplesInCurrentSum = 0;
+    reportedUntilSeconds = 0;
   }
 
   private void endBlock() {
-    detect((start + (long) (count - marginCount) * factor) / hertz);
+    detect((start + (long) (count - marginCount) * downsamplingFactor) / hertz);
     int dropped = count - 2 * marginCount;
     for (double[] lead : block) {
       System.arraycopy(lead, dropped, lead, 0, 2 * marginCount);
     }
-    start += (long) dropped * factor;
+    start += (long) dropped * downsamplingFactor;
     count -= dropped;
   }
 
@@ -116,34 +118,35 @@ final class Blocks {
     for (double[] samples : block) {
       leads.add(
           new Lead(
-              new LeadSamples(Arrays.copyOf(samples, count), hertz / factor),
+              new LeadSamples(Arrays.copyOf(samples, count), hertz / downsamplingFactor),
               asystoleFilter.get(leads.size())));
     }
-    double startSeconds = (start + (factor - 1) / 2.0) / hertz;
+    double startSeconds = (start + (downsamplingFactor - 1) / 2.0) / hertz;
     Deque<Oscillations.Span> spans = new ArrayDeque<>(Oscillations.find(leads, startSeconds));
     for (Qrs beat : Morphology.measure(leads, LeadChoice.beats(leads), startSeconds, lastNormal)) {
       while (!spans.isEmpty() && spans.getFirst().fromSeconds() <= beat.seconds()) {
-        pass(spans.removeFirst(), untilSeconds);
+        reportOscillation(spans.removeFirst(), untilSeconds);
       }
-      if (beat.seconds() >= takenSeconds && beat.seconds() < untilSeconds) {
+      if (beat.seconds() >= reportedUntilSeconds && beat.seconds() < untilSeconds) {
         listener.beat(beat);
         if (leads.get(beat.lead()).waveFilter.precedesDoubtful(beat.seconds() - startSeconds)) {
           listener.doubtfulWave();
         }
-        takenSeconds = beat.seconds() + BeatDetector.REFRACTORY_SECONDS * 0.75;
+        reportedUntilSeconds = beat.seconds() + BeatDetector.REFRACTORY_SECONDS * 0.75;
       }
     }
-    spans.forEach(span -> pass(span, untilSeconds));
+    spans.forEach(span -> reportOscillation(span, untilSeconds));
     // Leave an overlap, because two blocks may place a beat at their boundary slightly differently.
-    takenSeconds = Math.max(takenSeconds, untilSeconds - BeatDetector.REFRACTORY_SECONDS);
+    reportedUntilSeconds =
+        Math.max(reportedUntilSeconds, untilSeconds - BeatDetector.REFRACTORY_SECONDS);
   }
 
-  private void pass(Oscillations.Span span, double untilSeconds) {
-    double from = Math.max(span.fromSeconds(), takenSeconds);
+  private void reportOscillation(Oscillations.Span span, double untilSeconds) {
+    double from = Math.max(span.fromSeconds(), reportedUntilSeconds);
     double to = Math.min(span.toSeconds(), untilSeconds);
     if (from < to) {
       listener.gap(from, to, QrsFinder.OSCILLATION);
-      takenSeconds = to;
+      reportedUntilSeconds = to;
     }
   }
 }

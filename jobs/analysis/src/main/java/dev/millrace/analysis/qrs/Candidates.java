@@ -65,7 +65,7 @@ final class Candidates {
     int windows = Math.max(1, envelope.length / windowSamples);
     double[] maxima = new double[windows];
     double[] backgrounds = new double[windows];
-    measure(maxima, backgrounds);
+    measureWindows(maxima, backgrounds);
     int polarity = polarity(maxima);
     double usual = Medians.of(Arrays.stream(maxima).filter(peak -> peak > 0).toArray());
     Arrays.setAll(maxima, i -> maxima[i] > 0 ? maxima[i] : usual);
@@ -109,7 +109,7 @@ final class Candidates {
   }
 
   /// Takes the maximum and the lower quartile of the envelope in each window.
-  private void measure(double[] maxima, double[] backgrounds) {
+  private void measureWindows(double[] maxima, double[] backgrounds) {
     double[] spread = new double[32];
     for (int window = 0; window < maxima.length; window++) {
       int start = window * windowSamples;

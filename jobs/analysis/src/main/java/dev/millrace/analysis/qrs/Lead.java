@@ -19,7 +19,7 @@ final class Lead {
   /// The distance from a beat at which its envelope has died down.
   private static final double BEAT_SECONDS = 0.13;
 
-  private static final int NEARBY = 16;
+  private static final int NEARBY_BEATS = 16;
 
   /// A beat is clear if its correlation with other beats reaches `CLEAR_LIKENESS`, and its strength
   /// is at least `CLEAR_STRENGTH` times theirs.
@@ -28,7 +28,7 @@ final class Lead {
   private static final double CLEAR_STRENGTH = 0.5;
 
   /// A lead is considered quiet where its slopes stay below this fraction of a beat's slopes.
-  private static final double QUIET = 0.3;
+  private static final double QUIET_SLOPE_RATIO = 0.3;
 
   /// An interval is assumed to have no missed beat if it is shorter than this multiple of the usual
   /// interval.
@@ -69,7 +69,8 @@ final class Lead {
     this.similarity = new double[times.length];
     Arrays.setAll(similarity, i -> BeatDetector.similarity(beats.get(i), beats, i));
     this.strengths =
-        Medians.movingMedian(beats.stream().mapToDouble(Candidate::strength).toArray(), NEARBY);
+        Medians.movingMedian(
+            beats.stream().mapToDouble(Candidate::strength).toArray(), NEARBY_BEATS);
     this.noise = measureNoise(candidates.envelope());
     this.usualIntervals =
         times.length < 3 ? new double[times.length] : BeatDetector.usualIntervals(times);
@@ -119,7 +120,7 @@ final class Lead {
   /// because it may be a bigeminy that this lead does not show.
   private boolean contradicts(Lead other, double seconds) {
     int near = nearest(seconds);
-    if (near < 0 || noise(seconds) > QUIET / 2 || active.get(samples.index(seconds))) {
+    if (near < 0 || noise(seconds) > QUIET_SLOPE_RATIO / 2 || active.get(samples.index(seconds))) {
       return false;
     }
     int before = times[near] < seconds ? near : near - 1;
@@ -205,7 +206,7 @@ final class Lead {
       int from = samples.index(second);
       int to = samples.index(second + 1) + 1;
       double squares = 0;
-      double steep = times.length == 0 ? 0 : QUIET * strengths[nearest(second)];
+      double steep = times.length == 0 ? 0 : QUIET_SLOPE_RATIO * strengths[nearest(second)];
       for (int i = from; i < to; i++) {
         squares += envelope[i] * envelope[i];
         if (envelope[i] > steep) {

@@ -24,7 +24,7 @@ final class LeadChoice {
   private static final double LATER_LEAD_COST = 0.05;
 
   /// The maximum noise at which a lead can be used to correct another.
-  private static final double WITNESS_NOISE = 0.2;
+  private static final double MAX_CORRECTING_LEAD_NOISE = 0.2;
 
   private static final double ARTEFACT_NOISE = 0.15;
 
@@ -33,9 +33,9 @@ final class LeadChoice {
 
   /// Multiples of the usual interval. An interval below `COMPLETE` has no missed beat, and one
   /// above `LONG` may have one.
-  private static final double COMPLETE = 1.2;
+  private static final double MAX_COMPLETE_INTERVAL_RATIO = 1.2;
 
-  private static final double LONG = 1.4;
+  private static final double LONG_INTERVAL_RATIO = 1.4;
 
   /// A beat of one lead.
   record Chosen(int lead, int beat, double seconds) {}
@@ -50,7 +50,7 @@ final class LeadChoice {
   static List<Chosen> beats(List<Lead> leads) {
     leads.forEach(lead -> lead.markSpikes(leads));
     LeadChoice choice = new LeadChoice(leads);
-    List<Chosen> beats = choice.along(choice.leadPerSecond());
+    List<Chosen> beats = choice.collectBeats(choice.leadPerSecond());
     return beats.size() < 3 ? beats : choice.corrected(beats);
   }
 
@@ -83,39 +83,40 @@ final class LeadChoice {
 
   /// Returns the index of the chosen lead for each second.
   private int[] leadPerSecond() {
-    int[] course = new int[leads.getFirst().wholeSeconds()];
+    int[] leadPerSecond = new int[leads.getFirst().wholeSeconds()];
     double[][] totals = new double[leads.size()][];
     for (int lead = 0; lead < totals.length; lead++) {
       totals[lead] = costs(lead);
     }
-    for (int second = 0; second < course.length; second++) {
+    for (int second = 0; second < leadPerSecond.length; second++) {
       for (int lead = 0; lead < totals.length; lead++) {
         if (second > 0) {
-          double changed = totals[course[second - 1]][second - 1] + CHANGE_COST;
+          double changed = totals[leadPerSecond[second - 1]][second - 1] + CHANGE_COST;
           totals[lead][second] += Math.min(totals[lead][second - 1], changed);
         }
-        if (totals[lead][second] < totals[course[second]][second]) {
-          course[second] = lead;
+        if (totals[lead][second] < totals[leadPerSecond[second]][second]) {
+          leadPerSecond[second] = lead;
         }
       }
     }
-    for (int second = course.length - 2; second >= 0; second--) {
-      if (totals[course[second + 1]][second] <= totals[course[second]][second] + CHANGE_COST) {
-        course[second] = course[second + 1];
+    for (int second = leadPerSecond.length - 2; second >= 0; second--) {
+      if (totals[leadPerSecond[second + 1]][second]
+          <= totals[leadPerSecond[second]][second] + CHANGE_COST) {
+        leadPerSecond[second] = leadPerSecond[second + 1];
       }
     }
-    return course;
+    return leadPerSecond;
   }
 
   /// Collects the beats from the chosen lead for each second. Around a switch, both leads are used,
   /// because they may place the same beat on different sides of the switch.
-  private List<Chosen> along(int[] course) {
+  private List<Chosen> collectBeats(int[] leadPerSecond) {
     List<Chosen> all = new ArrayList<>();
     for (int lead = 0; lead < leads.size(); lead++) {
       for (int beat = 0; beat < leads.get(lead).beats(); beat++) {
         double seconds = leads.get(lead).seconds(beat);
-        int soon = Math.min((int) (seconds + Lead.SAME_BEAT_SECONDS), course.length - 1);
-        if ((course[(int) seconds] == lead || course[soon] == lead)
+        int soon = Math.min((int) (seconds + Lead.SAME_BEAT_SECONDS), leadPerSecond.length - 1);
+        if ((leadPerSecond[(int) seconds] == lead || leadPerSecond[soon] == lead)
             && !leads.get(lead).isSpike(beat)) {
           all.add(new Chosen(lead, beat, seconds));
         }
@@ -140,8 +141,9 @@ final class LeadChoice {
       Chosen beat = beats.get(i);
       double before = kept.getLast().seconds;
       boolean extra =
-          i + 1 < beats.size() && beats.get(i + 1).seconds - before < COMPLETE * usual[i];
-      if (beat.seconds - before > LONG * usual[i]) {
+          i + 1 < beats.size()
+              && beats.get(i + 1).seconds - before < MAX_COMPLETE_INTERVAL_RATIO * usual[i];
+      if (beat.seconds - before > LONG_INTERVAL_RATIO * usual[i]) {
         fillPause(kept, beat.seconds);
       }
       if (!isArtefact(beat, extra)) {
@@ -161,7 +163,7 @@ final class LeadChoice {
         double seconds = lead.seconds(beat);
         if (seconds > beats.getLast().seconds + APART_SECONDS
             && lead.isClear(beat)
-            && lead.noise(seconds) < WITNESS_NOISE) {
+            && lead.noise(seconds) < MAX_CORRECTING_LEAD_NOISE) {
           beats.add(new Chosen(index, beat, seconds));
         }
       }
@@ -181,7 +183,7 @@ final class LeadChoice {
     int votes = 0;
     for (int index = 0; index < leads.size(); index++) {
       Lead other = leads.get(index);
-      if (index != beat.lead && other.noise(beat.seconds) < 2 * WITNESS_NOISE) {
+      if (index != beat.lead && other.noise(beat.seconds) < 2 * MAX_CORRECTING_LEAD_NOISE) {
         votes += other.match(beat.seconds) < 0 ? 1 : -1;
       }
     }

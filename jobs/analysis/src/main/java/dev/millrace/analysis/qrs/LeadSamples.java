@@ -31,7 +31,7 @@ final class LeadSamples {
     this.samples = samples;
     if (mayHaveAbsences()) {
       markAbsent();
-      bridge();
+      fillAbsences();
     } else {
       double first = samples[0];
       for (int i = 0; i < samples.length; i++) {
@@ -70,12 +70,12 @@ final class LeadSamples {
     double[] points = new double[count];
     int last = wave.length - 1;
     for (int i = 0; i < count; i++) {
-      double place = (fromSeconds + i * stepSeconds) * hertz;
-      int left = (int) place;
+      double position = (fromSeconds + i * stepSeconds) * hertz;
+      int left = (int) position;
       points[i] =
-          place < 0 || left >= last
-              ? wave[place < 0 ? 0 : last]
-              : wave[left] + (place - left) * (wave[left + 1] - wave[left]);
+          position < 0 || left >= last
+              ? wave[position < 0 ? 0 : last]
+              : wave[left] + (position - left) * (wave[left + 1] - wave[left]);
     }
     return points;
   }
@@ -125,7 +125,7 @@ final class LeadSamples {
 
   /// Fills in absences, and shifts the following samples so that the lead continues at its previous
   /// level. A step would look like a beat.
-  private void bridge() {
+  private void fillAbsences() {
     double last = 0;
     double offset = Double.NaN;
     for (int i = 0; i < samples.length; i++) {

@@ -22,10 +22,10 @@ import org.jspecify.annotations.Nullable;
 /// If there are none, rate and width decide alone. See decision 226.
 final class Morphology {
   /// This many successive beats are compared with the same usual shape.
-  private static final int GROUP = 32;
+  private static final int GROUP_BEATS = 32;
 
   /// The usual shape is the median of about this many beats, from the group and those beside it.
-  private static final int MODELS = 15;
+  private static final int MAX_MODEL_BEATS = 15;
 
   /// A beat can serve as a model if its interval is at least this fraction of the usual one.
   private static final double ON_TIME = 0.97;
@@ -49,7 +49,7 @@ final class Morphology {
 
   /// In ventricular tachycardia, most intervals differ from the previous one by less than this
   /// share.
-  private static final double STEADY = 0.08;
+  private static final double MAX_STEADY_VARIATION = 0.08;
 
   /// A beat may have been located at a different one of its peaks, so it is also compared at shifts
   /// of up to this length.
@@ -71,20 +71,20 @@ final class Morphology {
   private final List<Lead> leads;
   private final List<Chosen> beats;
   private final double[] intervals;
-  private final double[] usual;
+  private final double[] usualIntervals;
   private final double[] deviations;
   private final double[] weights;
-  private final double[] atrial;
+  private final double[] pWaveCorrelation;
   private final BitSet inWideTachycardia = new BitSet();
 
   private Morphology(List<Lead> leads, List<Chosen> beats) {
     this.leads = leads;
     this.beats = beats;
     this.intervals = IntStream.range(0, beats.size()).mapToDouble(this::interval).toArray();
-    this.usual = Medians.movingMedian(meanIntervals(), GROUP);
+    this.usualIntervals = Medians.movingMedian(meanIntervals(), GROUP_BEATS);
     this.deviations = new double[beats.size()];
     this.weights = new double[beats.size()];
-    this.atrial = new double[beats.size()];
+    this.pWaveCorrelation = new double[beats.size()];
   }
 
   /// Measures the beats of a block that begins at `startSeconds`.
@@ -131,31 +131,31 @@ final class Morphology {
     double[] times = beats.stream().mapToDouble(beat -> secondsIn(lead, beat)).toArray();
     BeatTemplate ofBlock = template(lead, times, models(0, times.length, 0));
     List<BeatTemplate> groups =
-        IntStream.iterate(0, start -> start < times.length, start -> start + GROUP)
-            .mapToObj(
-                start -> template(lead, times, models(start - GROUP, start + 2 * GROUP, start)))
+        IntStream.iterate(0, start -> start < times.length, start -> start + GROUP_BEATS)
+            .mapToObj(start ->
+                template(lead, times, models(start - GROUP_BEATS, start + 2 * GROUP_BEATS, start)))
             .toList();
     BeatTemplate latest = earlier;
     Optional<BeatTemplate> slowest =
         groups.stream().anyMatch(BeatTemplate::mayBeWideTachycardia)
             ? slowest(lead, times)
             : Optional.empty();
-    for (int start = 0; start < times.length; start += GROUP) {
-      BeatTemplate own = groups.get(start / GROUP);
+    for (int start = 0; start < times.length; start += GROUP_BEATS) {
+      BeatTemplate own = groups.get(start / GROUP_BEATS);
       List<BeatTemplate> known =
           own.mayBeWideTachycardia()
               ? Stream.concat(Stream.ofNullable(latest), slowest.stream()).toList()
               : List.of();
       // A bundle branch block has the same wide shape at a normal rate.
-      boolean habitual = known.stream().anyMatch(own::resembles);
+      boolean matchesNormalShape = known.stream().anyMatch(own::resembles);
       Optional<BeatTemplate> normal =
           Stream.concat(Stream.of(ofBlock), known.stream())
-              .filter(own::isVentricularBeside)
+              .filter(own::isVentricularComparedTo)
               .findFirst();
-      int end = Math.min(start + GROUP, times.length);
+      int end = Math.min(start + GROUP_BEATS, times.length);
       boolean byWidth =
           normal.isEmpty()
-              && !habitual
+              && !matchesNormalShape
               && own.isWideTachycardia()
               && isSteady(end)
               && !own.isConducted(groups);
@@ -164,9 +164,11 @@ final class Morphology {
       }
       if (byWidth || (normal.isPresent() && own.mayBeWideTachycardia())) {
         // The first and last beats of the run may be a minority in the adjacent groups.
-        inWideTachycardia.set(Math.max(0, start - GROUP), end + GROUP);
+        inWideTachycardia.set(Math.max(0, start - GROUP_BEATS), end + GROUP_BEATS);
         latest = normal.orElse(latest);
-      } else if (normal.isEmpty() && own.isUniform() && (habitual || !own.isWideTachycardia())) {
+      } else if (normal.isEmpty()
+          && own.isUniform()
+          && (matchesNormalShape || !own.isWideTachycardia())) {
         latest = own;
       }
     }
@@ -184,11 +186,11 @@ final class Morphology {
         Math.max(
             Math.max(OTHER_DISTANCE, TIMES_SCATTER * template.scatter()),
             TIMES_NOISE * lead.noise(seconds));
-    double doubt =
+    double uncertainty =
         Math.max(MIN_SCATTER, template.scatter())
             + lead.noise(seconds)
             + SPIKE_DOUBT * lead.spikesNear(seconds);
-    double weight = 1 / (doubt * doubt * doubt);
+    double weight = 1 / (uncertainty * uncertainty * uncertainty);
     double distance = distance(lead.samples, seconds, template.shape());
     weights[beat] += weight;
     if (byWidth) {
@@ -196,9 +198,10 @@ final class Morphology {
           distance < limit && !isNarrowInAnyLead(beats.get(beat)) ? weight * ASSUMED_DEVIATION : 0;
     } else {
       deviations[beat] += weight * distance / limit;
-      atrial[beat] =
+      pWaveCorrelation[beat] =
           Math.max(
-              atrial[beat], template.before().correlation(Shape.before(lead.samples, seconds)));
+              pWaveCorrelation[beat],
+              template.before().correlation(Shape.before(lead.samples, seconds)));
     }
   }
 
@@ -224,9 +227,9 @@ final class Morphology {
   private Optional<BeatTemplate> slowest(Lead lead, double[] times) {
     return IntStream.range(0, times.length / MEAN_BEATS)
         .mapToObj(part -> IntStream.range(part * MEAN_BEATS, (part + 1) * MEAN_BEATS).toArray())
-        .filter(some -> IntStream.of(some).noneMatch(beat -> isPoor(beats.get(beat))))
+        .filter(beatIndexes -> IntStream.of(beatIndexes).noneMatch(beat -> isPoor(beats.get(beat))))
         .max(Comparator.comparingDouble(this::medianInterval))
-        .map(some -> template(lead, times, some))
+        .map(beatIndexes -> template(lead, times, beatIndexes))
         .filter(slow -> slow.isUniform() && !slow.mayBeWideTachycardia());
   }
 
@@ -234,14 +237,14 @@ final class Morphology {
   /// fibrillation.
   private boolean isSteady(int end) {
     return Medians.of(
-            IntStream.range(Math.max(1, end - GROUP), end)
+            IntStream.range(Math.max(1, end - GROUP_BEATS), end)
                 .mapToDouble(i -> Math.abs(1 - intervals[i - 1] / intervals[i]))
                 .toArray())
-        < STEADY;
+        < MAX_STEADY_VARIATION;
   }
 
-  private double medianInterval(int[] some) {
-    return Medians.of(IntStream.of(some).mapToDouble(beat -> intervals[beat]).toArray());
+  private double medianInterval(int[] beatIndexes) {
+    return Medians.of(IntStream.of(beatIndexes).mapToDouble(beat -> intervals[beat]).toArray());
   }
 
   /// Selects the model beats of a range from those that are on time. If there are none, returns the
@@ -251,11 +254,11 @@ final class Morphology {
     int count = 0;
     for (int i = Math.max(1, from); i < Math.min(to, beats.size()); i++) {
       boolean beforePause = i + 1 < beats.size() && intervals[i + 1] > BEFORE_PAUSE * intervals[i];
-      if (intervals[i] >= ON_TIME * usual[i] && !beforePause) {
+      if (intervals[i] >= ON_TIME * usualIntervals[i] && !beforePause) {
         onTime[count++] = i;
       }
     }
-    int[] models = new int[Math.min(count, MODELS)];
+    int[] models = new int[Math.min(count, MAX_MODEL_BEATS)];
     for (int i = 0; i < models.length; i++) {
       models[i] = onTime[i * count / models.length];
     }
@@ -283,11 +286,11 @@ final class Morphology {
               beat.lead(),
               intervals[i],
               deviations[i] / weights[i],
-              atrial[i],
+              pWaveCorrelation[i],
               noisy[i] > 0,
               pacing,
               inWideTachycardia.get(i)
-                  && !(intervals[i] > (1 + STEADY) * BeatTemplate.FAST_SECONDS)
+                  && !(intervals[i] > (1 + MAX_STEADY_VARIATION) * BeatTemplate.FAST_SECONDS)
                   && pacing != Qrs.Pacing.SPIKE));
     }
     return results;
@@ -303,7 +306,7 @@ final class Morphology {
   private Qrs.Pacing pacing(Chosen beat) {
     int spikes = 0;
     for (Lead lead : leads) {
-      spikes += PacingSpikes.precedes(lead.samples, secondsIn(lead, beat)) ? 1 : 0;
+      spikes += PacingSpikes.precedesBeat(lead.samples, secondsIn(lead, beat)) ? 1 : 0;
     }
     if (spikes >= SPIKE_LEADS * leads.size()) {
       return Qrs.Pacing.SPIKE;

@@ -24,7 +24,7 @@ final class Oscillations {
 
   /// A lead whose noise is below this level has a quiet baseline between its beats, so it isn't
   /// oscillating.
-  private static final double QUIET = 0.15;
+  private static final double MAX_QUIET_NOISE = 0.15;
 
   /// To save time, the signal is subsampled to about this many samples per second.
   private static final double USED_HERTZ = 60;
@@ -40,43 +40,43 @@ final class Oscillations {
     List<Span> spans = new ArrayList<>();
     int windows = (int) ((leads.getFirst().samples.seconds() - WINDOW_SECONDS) / STEP_SECONDS) + 1;
     int first = 0;
-    double least = 1;
+    double lowestLeakage = 1;
     for (int window = 0; window <= windows; window++) {
       double leakage = window < windows ? leakage(leads, window * STEP_SECONDS) : 1;
       if (leakage < MAX_LEAKAGE) {
-        least = Math.min(least, leakage);
+        lowestLeakage = Math.min(lowestLeakage, leakage);
         continue;
       }
       double from = startSeconds + first * STEP_SECONDS;
       double to = startSeconds + (window - 1) * STEP_SECONDS + WINDOW_SECONDS;
-      if (least < CERTAIN_LEAKAGE && to - from >= SHORTEST_SECONDS) {
+      if (lowestLeakage < CERTAIN_LEAKAGE && to - from >= SHORTEST_SECONDS) {
         // Trim both ends, because the first and last windows may include an ordinary beat next to
         // the oscillation.
         spans.add(new Span(from + STEP_SECONDS / 2, to - STEP_SECONDS / 2));
       }
       first = window + 1;
-      least = 1;
+      lowestLeakage = 1;
     }
     return spans;
   }
 
   /// The lowest leakage of all leads, or 1 if one of them shows ordinary beats.
   private static double leakage(List<Lead> leads, double fromSeconds) {
-    double least = 1;
+    double lowestLeakage = 1;
     for (Lead lead : leads) {
       if (showsBeats(lead, fromSeconds + WINDOW_SECONDS / 2)) {
         return 1;
       }
-      least = Math.min(least, leakage(lead.samples, fromSeconds));
+      lowestLeakage = Math.min(lowestLeakage, leakage(lead.samples, fromSeconds));
     }
-    return least;
+    return lowestLeakage;
   }
 
   private static boolean showsBeats(Lead lead, double seconds) {
     int beat = lead.nearest(seconds);
     return beat > 0
         && lead.isClear(beat)
-        && lead.noise(seconds) < QUIET
+        && lead.noise(seconds) < MAX_QUIET_NOISE
         && Math.abs(lead.seconds(beat) - seconds) < (WINDOW_SECONDS - STEP_SECONDS) / 2
         && lead.seconds(beat) - lead.seconds(beat - 1) > 1 / LOWEST_HERTZ;
   }
@@ -97,12 +97,12 @@ final class Oscillations {
       return 1;
     }
     int half = (int) Math.round(samples.hertz / hertz / 2);
-    double left = 0;
+    double residual = 0;
     double whole = 0;
     for (int i = from + half; i < to; i += stride) {
-      left += Math.abs(wave[i] + wave[i - half]);
+      residual += Math.abs(wave[i] + wave[i - half]);
       whole += Math.abs(wave[i]) + Math.abs(wave[i - half]);
     }
-    return left / whole;
+    return residual / whole;
   }
 }

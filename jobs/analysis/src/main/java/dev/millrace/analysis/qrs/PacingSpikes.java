@@ -24,11 +24,11 @@ final class PacingSpikes {
   /// A spike's bend must be at least this multiple of the largest bend in the beat that follows.
   private static final double TIMES_BEAT = 2.5;
 
-  private static final double IMPULSE = 0.45;
+  private static final double MIN_IMPULSE_RATIO = 0.45;
 
   private PacingSpikes() {}
 
-  static boolean precedes(LeadSamples samples, double seconds) {
+  static boolean precedesBeat(LeadSamples samples, double seconds) {
     int reach = (int) Math.max(1, HALF_WIDTH_SECONDS * samples.hertz);
     int from = samples.index(seconds - EARLIEST_SECONDS);
     int to = samples.index(seconds - LATEST_SECONDS);
@@ -61,7 +61,7 @@ final class PacingSpikes {
   /// Whether a peak is an impulse, whose bend is nearly as large as when measured over three times
   /// the width. The bend of an ordinary wave grows with the width.
   private static boolean isImpulse(double[] samples, int peak, int reach) {
-    return bend(samples, peak, reach) > IMPULSE * bend(samples, peak, 3 * reach);
+    return bend(samples, peak, reach) > MIN_IMPULSE_RATIO * bend(samples, peak, 3 * reach);
   }
 
   /// Returns the distance of a sample from the straight line between the samples `reach` positions

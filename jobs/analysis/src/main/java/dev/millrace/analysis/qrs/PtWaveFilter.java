@@ -37,7 +37,7 @@ final class PtWaveFilter {
 
   /// The fine details of a wave are trusted only if the background noise is below this fraction of
   /// the beat's strength.
-  private static final double CLEAN = 0.1;
+  private static final double MAX_BACKGROUND_RATIO = 0.1;
 
   /// Minimum heights as fractions of a beat's height: `OWN_T` for its own T wave, and
   /// `SMALLEST_BEAT` for a following wave to be a beat.
@@ -53,23 +53,23 @@ final class PtWaveFilter {
   private static final double SAME_DISTANCE_SECONDS = 0.025;
 
   /// The greatest [Shape#distance] between two waves of one kind.
-  private static final double SAME_WAVE = 0.55;
+  private static final double MAX_SAME_SHAPE_DISTANCE = 0.55;
 
   /// The minimum distance between the shapes of a companion and its beat. The beats of a fast run
   /// are more similar than this.
-  private static final double OTHER_WAVE = 0.2;
+  private static final double MIN_OTHER_SHAPE_DISTANCE = 0.2;
 
   /// To count as the same kind of wave, two shapes must also be closer than this fraction of the
   /// shape distance between the companion and its beat.
   private static final double OWN_KIND = 0.7;
 
-  /// A companion has at most `SHARPEST` times its beat's sharpness, and at most `SAME_KIND` times
-  /// its prominence.
-  private static final double SHARPEST = 1.05;
+  /// A companion has at most `SHARPEST` times its beat's sharpness, and at most
+  /// `MAX_PROMINENCE_RATIO` times its prominence.
+  private static final double MAX_SHARPNESS_RATIO = 1.05;
 
-  private static final double SAME_KIND = 0.85;
+  private static final double MAX_PROMINENCE_RATIO = 0.85;
 
-  private static final int NEARBY = 12;
+  private static final int NEARBY_WAVES = 12;
 
   /// The fraction of the waves of each kind that must be accompanied by the other kind.
   private static final double MIN_SHARE = 0.7;
@@ -85,8 +85,8 @@ final class PtWaveFilter {
   private static final double DOUBTFUL_NEAR = 0.7;
 
   private final LeadSamples samples;
-  private final NavigableSet<Double> beforeDoubtful = new TreeSet<>();
-  private final NavigableMap<Double, Pair> found = new TreeMap<>();
+  private final NavigableSet<Double> beatsBeforeDoubtfulWaves = new TreeSet<>();
+  private final NavigableMap<Double, Pair> companionsByTime = new TreeMap<>();
   private List<Candidate> waves = List.of();
 
   private record Pair(Shape companion, Shape beat) {}
@@ -102,15 +102,17 @@ final class PtWaveFilter {
     for (int i = 0; i < waves.size(); i++) {
       for (int neighbour = i - 1; neighbour <= i + 1; neighbour += 2) {
         if (accompanies(i, neighbour)) {
-          found.put(
+          companionsByTime.put(
               waves.get(i).seconds(), new Pair(waves.get(i).shape(), waves.get(neighbour).shape()));
           if (mayBeBeat(waves.get(i), waves.get(neighbour))) {
-            beforeDoubtful.add(waves.get(neighbour).seconds());
+            beatsBeforeDoubtfulWaves.add(waves.get(neighbour).seconds());
           }
         }
       }
     }
-    return found.isEmpty() ? waves : waves.stream().filter(wave -> !isCompanion(wave)).toList();
+    return companionsByTime.isEmpty()
+        ? waves
+        : waves.stream().filter(wave -> !isCompanion(wave)).toList();
   }
 
   /// Whether a companion follows its beat, and is narrow and tall enough for an early beat.
@@ -124,7 +126,7 @@ final class PtWaveFilter {
 
   /// Whether a wave that may be an early beat was removed after the beat at about this time.
   boolean precedesDoubtful(double seconds) {
-    return !beforeDoubtful
+    return !beatsBeforeDoubtfulWaves
         .subSet(seconds - Lead.SAME_BEAT_SECONDS, seconds + Lead.SAME_BEAT_SECONDS)
         .isEmpty();
   }
@@ -132,13 +134,13 @@ final class PtWaveFilter {
   /// Whether a wave resembles a known companion nearby. A P wave can also occur alone, when its
   /// beat is blocked or falls beyond the end of the block.
   private boolean isCompanion(Candidate wave) {
-    return found
+    return companionsByTime
         .subMap(wave.seconds() - ALONE_SECONDS, wave.seconds() + ALONE_SECONDS)
         .values()
         .stream()
         .anyMatch(pair ->
             wave.shape().distance(pair.companion)
-                < Math.min(OTHER_WAVE, wave.shape().distance(pair.beat)));
+                < Math.min(MIN_OTHER_SHAPE_DISTANCE, wave.shape().distance(pair.beat)));
   }
 
   /// Whether a wave at the place of a T wave is a ventricular beat: it is about as tall as the beat
@@ -168,7 +170,7 @@ final class PtWaveFilter {
   private boolean isComplexAfter(Candidate wave, Candidate beat) {
     double at = wave.seconds();
     return at - beat.seconds() >= AFTER_T_SECONDS
-        && wave.background() < CLEAN * beat.strength()
+        && wave.background() < MAX_BACKGROUND_RATIO * beat.strength()
         && (swingsBack(wave, samples.smooth(beat.seconds() - ONSET_SECONDS))
             || (bulges(beat.seconds() + T_FROM_SECONDS, at - ONSET_SECONDS, OWN_T * height(beat))
                 && bulges(at + T_FROM_SECONDS, at + T_END_SECONDS, OWN_T / 2 * height(wave))));
@@ -187,16 +189,16 @@ final class PtWaveFilter {
     return false;
   }
 
-  /// Whether the signal departs by more than `least` from the straight line joining its values at
-  /// `from` and `to`. The foot of a broad wave also lies below that line, so the signal must depart
-  /// as far from its starting level too.
-  private boolean bulges(double from, double to, double least) {
+  /// Whether the signal departs by more than `minBulge` from the straight line joining its values
+  /// at `from` and `to`. The foot of a broad wave also lies below that line, so the signal must
+  /// depart as far from its starting level too.
+  private boolean bulges(double from, double to, double minBulge) {
     double first = samples.smooth(from);
     double slope = (samples.smooth(to) - first) / (to - from);
     for (double at = from; at < to; at += SAME_DISTANCE_SECONDS / 2) {
       double value = samples.smooth(at);
       double bulge = value - first - slope * (at - from);
-      if (Math.abs(bulge) > least && Math.signum(bulge) * (value - first) > least) {
+      if (Math.abs(bulge) > minBulge && Math.signum(bulge) * (value - first) > minBulge) {
         return true;
       }
     }
@@ -219,7 +221,7 @@ final class PtWaveFilter {
             || (Math.abs(distance) <= FAR_SECONDS && lacksTWave(wave));
     return close
         && !(distance > 0 && (isBeatAfter(wave, beat) || isComplexAfter(wave, beat)))
-        && wave.shape().distance(beat.shape()) > OTHER_WAVE
+        && wave.shape().distance(beat.shape()) > MIN_OTHER_SHAPE_DISTANCE
         && isBlunter(wave, beat)
         && recurs(neighbour, wave, MIN_BEATS)
         && recurs(index, beat, 1);
@@ -229,8 +231,9 @@ final class PtWaveFilter {
   /// than strength, because a T wave can be taller than its beat.
   private static boolean isBlunter(Candidate wave, Candidate beat) {
     double sharpness = wave.sharpness() / beat.sharpness();
-    return sharpness < SHARPEST
-        && sharpness * sharpness * sharpness * wave.strength() / beat.strength() < SAME_KIND;
+    return sharpness < MAX_SHARPNESS_RATIO
+        && sharpness * sharpness * sharpness * wave.strength() / beat.strength()
+            < MAX_PROMINENCE_RATIO;
   }
 
   private boolean lacksTWave(Candidate wave) {
@@ -240,13 +243,16 @@ final class PtWaveFilter {
 
   /// Whether most waves like the one at `index` have a similar partner at the same distance,
   /// whether or not that partner was chosen as a beat.
-  private boolean recurs(int index, Candidate partner, int least) {
+  private boolean recurs(int index, Candidate partner, int minPairs) {
     Candidate wave = waves.get(index);
     double distance = partner.seconds() - wave.seconds();
-    double same = Math.min(SAME_WAVE, OWN_KIND * wave.shape().distance(partner.shape()));
+    double same =
+        Math.min(MAX_SAME_SHAPE_DISTANCE, OWN_KIND * wave.shape().distance(partner.shape()));
     int alike = 0;
     int accompanied = 0;
-    for (int i = Math.max(0, index - NEARBY); i <= index + NEARBY && i < waves.size(); i++) {
+    for (int i = Math.max(0, index - NEARBY_WAVES);
+        i <= index + NEARBY_WAVES && i < waves.size();
+        i++) {
       if (waves.get(i).shape().distance(wave.shape()) < same) {
         alike++;
         double due = waves.get(i).seconds() + distance;
@@ -254,6 +260,6 @@ final class PtWaveFilter {
             partner.shape().distanceNear(samples, due, SAME_DISTANCE_SECONDS) < same ? 1 : 0;
       }
     }
-    return accompanied >= Math.max(least, MIN_SHARE * alike);
+    return accompanied >= Math.max(minPairs, MIN_SHARE * alike);
   }
 }

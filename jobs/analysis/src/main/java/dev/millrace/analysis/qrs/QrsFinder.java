@@ -76,7 +76,7 @@ public final class QrsFinder {
         last--;
       }
       if (first < last) {
-        release();
+        flushHeldSamples();
         blocks.addAll(leads, first, last);
         position += last - first;
       }
@@ -103,19 +103,19 @@ public final class QrsFinder {
 
   /// Passes the last beats on, and returns the length of the ECG in seconds.
   public double finish() {
-    release();
+    flushHeldSamples();
     blocks.endRun(position);
     return position / hertz;
   }
 
   private void hold(int lead, double value) {
     if (Double.doubleToRawLongBits(value) != Double.doubleToRawLongBits(held[lead])) {
-      release();
+      flushHeldSamples();
       held[lead] = value;
     }
   }
 
-  private void release() {
+  private void flushHeldSamples() {
     long end = position + heldCount;
     boolean missing =
         heldCount > BRIDGED_SECONDS * hertz && Arrays.stream(held).allMatch(Double::isNaN);

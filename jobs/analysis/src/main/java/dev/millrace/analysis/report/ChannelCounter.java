@@ -12,7 +12,7 @@ public final class ChannelCounter {
   private double min = Double.POSITIVE_INFINITY;
   private double max = Double.NEGATIVE_INFINITY;
   private double sum;
-  private double lostInSum;
+  private double kahanCompensation;
 
   public ChannelCounter(String unit) {
     this.unit = unit;
@@ -31,7 +31,7 @@ public final class ChannelCounter {
   /// Adds the first `length` values, with the same result as adding them one by one.
   public void addAll(double[] values, int length) {
     double total = sum;
-    double lost = lostInSum;
+    double lost = kahanCompensation;
     for (int i = 0; i < length; i++) {
       double value = values[i];
       if (value < min || value > max) {
@@ -45,7 +45,7 @@ public final class ChannelCounter {
     }
     count += length;
     sum = total;
-    lostInSum = lost;
+    kahanCompensation = lost;
   }
 
   /// Merges in the counts of another channel.
@@ -61,9 +61,9 @@ public final class ChannelCounter {
 
   /// Kahan's summation.
   private void addToSum(double value) {
-    double corrected = value - lostInSum;
+    double corrected = value - kahanCompensation;
     double next = sum + corrected;
-    lostInSum = (next - sum) - corrected;
+    kahanCompensation = (next - sum) - corrected;
     sum = next;
   }
 

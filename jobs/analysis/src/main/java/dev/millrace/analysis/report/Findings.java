@@ -26,6 +26,7 @@ public final class Findings {
 
   /// Records rejected rows that have abnormal values, and so might have changed the outcome.
   private final List<Report.SetAside> setAside = new ArrayList<>();
+
   private Template.Setting setting = Template.Setting.WARD;
   private boolean proposesTemplate = true;
   private long kept;
@@ -143,9 +144,9 @@ public final class Findings {
   /// results.
   public Report report(
       String file, String template, Optional<String> failure, List<FormatQuestion> questions) {
-    boolean done = failure.isEmpty();
-    Map<String, Report.Channel> counted = new LinkedHashMap<>();
-    channels.forEach((name, counter) -> counted.put(name, counter.channel()));
+    boolean succeeded = failure.isEmpty();
+    Map<String, Report.Channel> channelStatistics = new LinkedHashMap<>();
+    channels.forEach((name, counter) -> channelStatistics.put(name, counter.channel()));
     List<Report.Person> all =
         derived.isEmpty()
             ? List.copyOf(persons)
@@ -163,11 +164,11 @@ public final class Findings {
         rejected,
         conflicts,
         List.copyOf(warnings),
-        done ? counted : Map.of(),
+        succeeded ? channelStatistics : Map.of(),
         start,
-        done ? all : List.of(),
-        done ? ecg : Optional.empty(),
-        done ? List.copyOf(charts) : List.of(),
+        succeeded ? all : List.of(),
+        succeeded ? ecg : Optional.empty(),
+        succeeded ? List.copyOf(charts) : List.of(),
         Report.NOTICE,
         Optional.of(Report.CHECKS),
         script,
@@ -178,7 +179,7 @@ public final class Findings {
                     : new Report.SetAside("", rows.rows(), rows.line(), rows.values()))
             .toList(),
         Optional.of(setting),
-        done && proposesTemplate
+        succeeded && proposesTemplate
             ? LikelySetting.of(all, ecg, start)
                 .filter(likely -> likely != setting)
                 .map(Template.Setting::template)

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 final class LikelySetting {
   private static final double HOUR_SECONDS = 3600;
   private static final Pattern BEDTIME = Pattern.compile(".*T(?:19|2\\d|0[0-3]):.*");
-  private static final Pattern OF_WARD = Pattern.compile("[AN]?BP.*");
+  private static final Pattern BLOOD_PRESSURE_NAME = Pattern.compile("[AN]?BP.*");
 
   private LikelySetting() {}
 
@@ -31,10 +31,10 @@ final class LikelySetting {
   private static Optional<Template.Setting> of(
       Report.Person person, Optional<EcgSummary> ecg, RecordingClock clock) {
     Set<String> signs = person.signs().keySet();
-    if (signs.stream().anyMatch(OF_WARD.asMatchPredicate())) {
+    if (signs.stream().anyMatch(BLOOD_PRESSURE_NAME.asMatchPredicate())) {
       return Optional.of(Template.Setting.WARD);
     }
-    boolean pulse = ecg.isPresent() || signs.contains("HR") || signs.contains("PULSE");
+    boolean hasPulse = ecg.isPresent() || signs.contains("HR") || signs.contains("PULSE");
     double hours =
         ecg.flatMap(EcgSummary::quality)
                 .map(EcgSummary.Quality::seconds)
@@ -45,18 +45,18 @@ final class LikelySetting {
       return Optional.empty();
     }
     if (hours <= 13
-        && (pulse || signs.contains("SpO2"))
+        && (hasPulse || signs.contains("SpO2"))
         && BEDTIME.matcher(clock.rewrite(person.from().orElse("0"))).matches()) {
       return Optional.of(Template.Setting.SLEEP);
     }
-    boolean rests =
+    boolean hasRestingRate =
         Stream.concat(
                 ecg.flatMap(EcgSummary::meanRate).stream(),
                 Stream.of("HR", "PULSE")
                     .flatMap(name -> Stream.ofNullable(person.signs().get(name)))
                     .flatMap(sign -> sign.values().mean().stream()))
             .allMatch(mean -> mean <= EcgSummary.Run.FAST_RATE);
-    return pulse && rests && hours >= 8 && !signs.contains("SpO2")
+    return hasPulse && hasRestingRate && hours >= 8 && !signs.contains("SpO2")
         ? Optional.of(Template.Setting.DAILY_LIFE)
         : Optional.empty();
   }

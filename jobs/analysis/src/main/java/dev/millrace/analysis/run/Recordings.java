@@ -39,7 +39,7 @@ import java.util.regex.Pattern;
 /// Each file has two paths: `place` is its full, unique path, and `path` is relative to the folder
 /// that the user selected.
 public final class Recordings {
-  private static final Pattern ENDING =
+  private static final Pattern FILE_EXTENSION =
       Pattern.compile("(?i)(?<=[^./])(?:\\.[a-z]{2,4})?(?:\\.gz|\\.zst)?$");
 
   /// The maximum number of skipped files that are opened to identify their format.
@@ -98,7 +98,7 @@ public final class Recordings {
 
   /// Returns the name of a recording, which is its path without file extensions.
   public static String nameOf(String path) {
-    return ENDING.matcher(path).replaceFirst("");
+    return FILE_EXTENSION.matcher(path).replaceFirst("");
   }
 
   /// Returns the paths that are main files of recordings, excluding the output of earlier analyses.
@@ -137,7 +137,7 @@ public final class Recordings {
 
   /// The paths of the files that belong to no recording, each with the reason.
   public Map<String, String> leftOut() {
-    Set<String> parts = parts();
+    Set<String> parts = secondaryFiles();
     Map<String, String> reasons = new LinkedHashMap<>();
     others.forEach((place, other) -> {
       if (!candidates.containsKey(place) && !parts.contains(place)) {
@@ -209,7 +209,7 @@ public final class Recordings {
   /// Returns the recordings, sorted by name. If names would collide, the file extensions are kept
   /// and, if that is not enough, so are the folders in which the paths differ.
   public List<Found> found() {
-    Set<String> parts = parts();
+    Set<String> parts = secondaryFiles();
     List<Candidate> mains =
         candidates.values().stream().filter(one -> !parts.contains(one.place())).toList();
     Map<String, Integer> stems = new HashMap<>();
@@ -221,10 +221,10 @@ public final class Recordings {
     List<Found> found = new ArrayList<>();
     for (Candidate one : mains) {
       String stem = nameOf(one.path());
-      boolean free =
+      boolean stemIsUnique =
           stems.getOrDefault(stem, 0) == 1 && (stem.equals(one.path()) || !paths.containsKey(stem));
       String name =
-          free
+          stemIsUnique
               ? stem
               : paths.getOrDefault(one.path(), 0) == 1
                   ? one.path()
@@ -253,7 +253,7 @@ public final class Recordings {
   }
 
   /// Returns the full paths of the secondary files of all recordings.
-  private Set<String> parts() {
+  private Set<String> secondaryFiles() {
     Set<String> parts = new HashSet<>();
     for (Candidate one : candidates.values()) {
       String folder = one.place().substring(0, one.place().lastIndexOf('/') + 1);

@@ -37,7 +37,7 @@ record ScriptOutput(List<Figure> figures, List<Finding> findings, List<String> p
 
   private static final int MAX_ROWS = 50;
   private static final int MAX_PICTURES = 10;
-  private static final int TABLE_BYTES = 1 << 16;
+  private static final int MAX_TABLE_BYTES = 1 << 16;
   private static final int NAME_CHARACTERS = 60;
   private static final int MAX_PIXELS = 8192;
 
@@ -140,7 +140,7 @@ record ScriptOutput(List<Figure> figures, List<Finding> findings, List<String> p
   private static List<List<String>> rows(
       Map<String, Bytes> files, String file, List<String> columns) throws Invalid {
     byte[] bytes = files.getOrDefault(file, Bytes.EMPTY).toArray();
-    require(bytes.length <= TABLE_BYTES, file + " has more than 64 KiB");
+    require(bytes.length <= MAX_TABLE_BYTES, file + " has more than 64 KiB");
     List<List<String>> rows;
     try (var reader =
         CsvReader.builder().ofCsvRecord(new String(bytes, UTF_8).replaceFirst("^\uFEFF", ""))) {

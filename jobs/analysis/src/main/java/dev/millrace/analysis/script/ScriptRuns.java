@@ -31,7 +31,7 @@ public final class ScriptRuns {
 
   /// If this many runs fail at the start, the script is assumed to be broken and the remaining runs
   /// are skipped.
-  private static final int HOPELESS_RUNS = 5;
+  private static final int MAX_INITIAL_FAILURES = 5;
 
   private final Script script;
   private final Output output;
@@ -71,15 +71,15 @@ public final class ScriptRuns {
     copyRows(rows, 1, header);
     List<Run> runs = new ArrayList<>();
     for (Map.Entry<String, Long> person : output.cleanedRows().entrySet()) {
-      if (runs.size() == HOPELESS_RUNS
+      if (runs.size() == MAX_INITIAL_FAILURES
           && runs.stream().allMatch(run -> run.failure().isPresent())) {
         break;
       }
-      EncryptedSpool own = output.scratch();
-      header.writeTo(own);
-      copyRows(rows, person.getValue(), own);
-      runs.add(runOnce(person.getKey(), own));
-      own.discard();
+      EncryptedSpool personRows = output.scratch();
+      header.writeTo(personRows);
+      copyRows(rows, person.getValue(), personRows);
+      runs.add(runOnce(person.getKey(), personRows));
+      personRows.discard();
     }
     return runs;
   }
@@ -94,7 +94,7 @@ public final class ScriptRuns {
       to.write(next);
       quoted ^= next == '"';
       if (next == '\n' && !quoted && --left % 1024 == 0) {
-        output.check();
+        output.checkCancelled();
       }
     }
   }
@@ -103,11 +103,11 @@ public final class ScriptRuns {
     String interpreter = TemplateScript.interpreter(script.file().key().value()).orElseThrow();
     return switch (script.run(interpreter, rows.read(), context)) {
       case Script.Result.Failure(String why) -> Run.failed(person, why);
-      case Script.Result.Files files -> accept(person, files.byPath());
+      case Script.Result.Files files -> collectResults(person, files.byPath());
     };
   }
 
-  private Run accept(String person, Map<String, Bytes> files) throws IOException {
+  private Run collectResults(String person, Map<String, Bytes> files) throws IOException {
     ScriptOutput read;
     try {
       read = ScriptOutput.of(files);

@@ -11,9 +11,9 @@ import java.util.regex.Pattern;
 ///   *step*
 record Channel(String name, String unit, int samplesPerFrame, double resolution) {
   /// The unit of an uncalibrated signal: analog-to-digital converter steps.
-  static final String STEPS = "adu";
+  static final String ADC_UNIT = "adu";
 
-  private static final Pattern VOLTS = Pattern.compile("(?i)[munµμ]?v(?:olts?)?|" + STEPS);
+  private static final Pattern VOLTS = Pattern.compile("(?i)[munµμ]?v(?:olts?)?|" + ADC_UNIT);
   private static final Pattern RAW = Pattern.compile("(?i)nu|a\\.?u\\.?|[km]?ohms?");
 
   Channel named(String other) {
@@ -38,7 +38,7 @@ record Channel(String name, String unit, int samplesPerFrame, double resolution)
   /// Recovers the value that the monitor displayed, as the number with the fewest decimals within
   /// half a step of the sample. An awkward scale may store 100 as 100.0007, which would exceed a
   /// limit of 100.
-  double shown(double sample) {
+  double displayedValue(double sample) {
     double thousandths = resolution * 1000;
     if (Math.abs(thousandths - Math.rint(thousandths)) > 1e-9 * thousandths) {
       for (double scale = 1; scale * resolution < 1 && scale <= 1000; scale *= 10) {

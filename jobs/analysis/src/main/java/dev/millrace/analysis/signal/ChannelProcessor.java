@@ -19,38 +19,38 @@ import org.jspecify.annotations.Nullable;
 final class ChannelProcessor {
   final Channel channel;
   final int decimals;
-  private final boolean sign;
-  private final Column.Outside outside;
+  private final boolean isVitalSign;
+  private final Column.Outside outOfRangeAction;
   private final double min;
   private final double max;
-  private final double[] noSignal;
+  private final double[] noSignalCodes;
   private final ChannelCounter counter;
   private final @Nullable ChartWriter chart;
   private boolean complete;
 
-  /// @param sign whether the channel is a vital sign, such as a heart rate, rather than a waveform.
-  ///   A vital sign already has a chart
+  /// @param isVitalSign whether the channel is a vital sign, such as a heart rate, rather than a
+  ///   waveform. A vital sign already has a chart
   /// @param signs the statistics of all vital signs
   ChannelProcessor(
       Channel channel,
-      boolean sign,
+      boolean isVitalSign,
       Map<String, Report.Sign> signs,
       Template template,
       Output output,
       Findings findings) {
     this.channel = channel;
-    this.sign = sign;
+    this.isVitalSign = isVitalSign;
     this.decimals = NumberRows.decimals(channel.resolution());
     String unit = channel.unit();
     Optional<Column> column =
         template
             .column(channel.name())
-            .filter(one -> sign || one.unit().orElse(unit).equalsIgnoreCase(unit));
-    Optional<Column> range = column.filter(one -> !sign || !hasOtherUnit(one, signs));
+            .filter(one -> isVitalSign || one.unit().orElse(unit).equalsIgnoreCase(unit));
+    Optional<Column> range = column.filter(one -> !isVitalSign || !hasOtherUnit(one, signs));
     this.min = range.flatMap(Column::min).orElse(Double.NEGATIVE_INFINITY) - channel.halfStep();
     this.max = range.flatMap(Column::max).orElse(Double.POSITIVE_INFINITY) + channel.halfStep();
-    this.outside = column.flatMap(Column::outside).orElse(Column.Outside.DROP);
-    this.noSignal =
+    this.outOfRangeAction = column.flatMap(Column::outside).orElse(Column.Outside.DROP);
+    this.noSignalCodes =
         column
             .filter(one -> one.noSignalWith().isEmpty())
             .map(Column::noSignal)
@@ -59,7 +59,7 @@ final class ChannelProcessor {
             .mapToDouble(Double::doubleValue)
             .toArray();
     this.counter = findings.channel(channel.name(), unit);
-    this.chart = sign ? null : new ChartWriter(output, findings.chartFile());
+    this.chart = isVitalSign ? null : new ChartWriter(output, findings.chartFile());
   }
 
   /// Whether a vital sign's statistics are in a different unit than the template's range, as with
@@ -72,7 +72,7 @@ final class ChannelProcessor {
   }
 
   boolean mayReject() {
-    return outside == Column.Outside.REJECT;
+    return outOfRangeAction == Column.Outside.REJECT;
   }
 
   boolean rejects(double sample) {
@@ -84,8 +84,8 @@ final class ChannelProcessor {
   void add(double[] seconds, double[] cells, int rows) throws IOException {
     complete =
         rows > 0
-            && !sign
-            && noSignal.length == 0
+            && !isVitalSign
+            && noSignalCodes.length == 0
             && NumberRows.roundAll(
                 cells, rows, decimals, min + channel.halfStep(), max - channel.halfStep());
     if (complete && chart != null) {
@@ -104,16 +104,18 @@ final class ChannelProcessor {
 
   private void clean(double[] cells, int rows) {
     for (int row = 0; row < rows; row++) {
-      if (cells[row] != FrameRows.NOT_DUE) {
+      if (cells[row] != FrameRows.NO_SAMPLE) {
         cells[row] =
-            take(NumberRows.round(sign ? channel.shown(cells[row]) : cells[row], decimals));
+            cleanAndCount(
+                NumberRows.round(
+                    isVitalSign ? channel.displayedValue(cells[row]) : cells[row], decimals));
       }
     }
   }
 
   private void draw(double[] seconds, double[] cells, int rows) throws IOException {
     for (int row = 0; chart != null && row < rows; row++) {
-      if (cells[row] != FrameRows.NOT_DUE) {
+      if (cells[row] != FrameRows.NO_SAMPLE) {
         chart.add(seconds[row], cells[row]);
       }
     }
@@ -132,10 +134,10 @@ final class ChannelProcessor {
     }
   }
 
-  private double take(double value) {
+  private double cleanAndCount(double value) {
     if (Double.isNaN(value)) {
       counter.missing(1);
-    } else if (isNoSignal(value) || (isOutside(value) && outside != Column.Outside.FLAG)) {
+    } else if (isNoSignal(value) || (isOutside(value) && outOfRangeAction != Column.Outside.FLAG)) {
       counter.dropped();
       return Double.NaN;
     } else {
@@ -152,7 +154,7 @@ final class ChannelProcessor {
   }
 
   private boolean isNoSignal(double value) {
-    for (double code : noSignal) {
+    for (double code : noSignalCodes) {
       if (Math.abs(value - code) <= channel.halfStep()) {
         return true;
       }

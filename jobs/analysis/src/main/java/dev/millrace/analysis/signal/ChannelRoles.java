@@ -53,9 +53,9 @@ final class ChannelRoles {
     this.reader = reader;
     this.channels = channels;
     this.template = template;
-    boolean wanted = template.method().filter(Template.Method.VITALS::equals).isEmpty();
-    List<Integer> found = wanted ? findLeads(warnings) : List.of();
-    if (wanted && found.isEmpty()) {
+    boolean detectsBeats = template.method().filter(Template.Method.VITALS::equals).isEmpty();
+    List<Integer> found = detectsBeats ? findLeads(warnings) : List.of();
+    if (detectsBeats && found.isEmpty()) {
       reportNoLead(file, warnings);
     }
     this.leads = found.stream().filter(i -> hertz(i) == hertz(found.getFirst())).toList();
@@ -91,7 +91,7 @@ final class ChannelRoles {
 
   private List<Integer> findLeads(Consumer<String> warnings) throws IOException {
     if (template.lead().isPresent()) {
-      return where(i -> folded(i).equals(Column.fold(template.lead().get())));
+      return where(i -> normalizedName(i).equals(Column.fold(template.lead().get())));
     }
     IntPredicate fast = i -> hertz(i) >= EcgAnalysis.MIN_HERTZ;
     List<Integer> named = where(fast.and(i -> LeadNames.isLead(channels.get(i).name())));
@@ -99,18 +99,19 @@ final class ChannelRoles {
       return named;
     }
     IntPredicate possible =
-        fast.and(i -> channels.get(i).mayBeVoltage() && !OTHER_ORGAN.matcher(folded(i)).matches());
+        fast.and(i ->
+            channels.get(i).mayBeVoltage() && !OTHER_ORGAN.matcher(normalizedName(i)).matches());
     Preview preview = new Preview(reader, where(possible));
-    List<Integer> shaped =
+    List<Integer> ecgShapedChannels =
         where(possible.and(i -> EcgProbe.looksLikeEcg(preview.samples(i), hertz(i))));
     List<Integer> numbered =
-        where(fast.and(this::isMillivolts).and(i -> UNNAMED.matcher(folded(i)).matches()));
-    if (!numbered.containsAll(shaped)) {
+        where(fast.and(this::isMillivolts).and(i -> UNNAMED.matcher(normalizedName(i)).matches()));
+    if (!numbered.containsAll(ecgShapedChannels)) {
       warnings.accept(
           "beats were searched in %s, whose waves look like an ECG: the template can name another lead"
-              .formatted(names(shaped)));
+              .formatted(names(ecgShapedChannels)));
     }
-    return shaped.isEmpty() ? numbered.stream().limit(1).toList() : shaped;
+    return ecgShapedChannels.isEmpty() ? numbered.stream().limit(1).toList() : ecgShapedChannels;
   }
 
   private void reportNoLead(String file, Consumer<String> warnings) {
@@ -157,10 +158,10 @@ final class ChannelRoles {
 
   private boolean isMillivolts(int channel) {
     String unit = channels.get(channel).unit();
-    return unit.equalsIgnoreCase("mV") || unit.equals(Channel.STEPS);
+    return unit.equalsIgnoreCase("mV") || unit.equals(Channel.ADC_UNIT);
   }
 
-  private String folded(int channel) {
+  private String normalizedName(int channel) {
     return Column.fold(channels.get(channel).name());
   }
 

@@ -42,7 +42,7 @@ final class ClockColumns {
       times.forEach(column -> table.text(ADDED.getOrDefault(header.get(column), "")));
       table.endRow();
       while (rows.hasNext()) {
-        output.check();
+        output.checkCancelled();
         List<String> cells = rows.next().getFields();
         cells.forEach(table::text);
         times.forEach(column -> table.text(clock.rewrite(cells.get(column))));

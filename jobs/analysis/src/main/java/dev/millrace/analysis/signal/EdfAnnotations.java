@@ -35,17 +35,17 @@ final class EdfAnnotations {
   /// Returns the onset of a data record in seconds after the header's start time, or NaN. Records
   /// are numbered from 0.
   double onset(long record) {
-    Matcher onset = ONSET.matcher(lists(record));
+    Matcher onset = ONSET.matcher(readAnnotationText(record));
     double seconds = onset.lookingAt() ? Double.parseDouble(onset.group(1)) : Double.NaN;
     return Math.abs(seconds) <= SignalReader.MAX_SECONDS ? seconds : Double.NaN;
   }
 
   /// Returns the annotations of a data record, with their times relative to `originSeconds`.
   List<Annotation> of(long record, double originSeconds) {
-    return Annotation.parse(lists(record), originSeconds);
+    return Annotation.parse(readAnnotationText(record), originSeconds);
   }
 
-  private String lists(long record) {
+  private String readAnnotationText(long record) {
     StringBuilder lists = new StringBuilder();
     long position = header.bytes() + record * recordBytes;
     for (EdfHeader.Signal signal : header.signals()) {

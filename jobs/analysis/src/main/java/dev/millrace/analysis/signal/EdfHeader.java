@@ -77,10 +77,13 @@ record EdfHeader(
           file, "it has no EDF header", "export the recording as EDF or BDF");
     }
     int count =
-        (int) whole(file, "number of signals", text(fixed, 252, 4), 1, SignalReader.MAX_CHANNELS);
-    long records = whole(file, "number of records", text(fixed, 236, 8), -1, Integer.MAX_VALUE);
+        (int)
+            parseInteger(
+                file, "number of signals", text(fixed, 252, 4), 1, SignalReader.MAX_CHANNELS);
+    long records =
+        parseInteger(file, "number of records", text(fixed, 236, 8), -1, Integer.MAX_VALUE);
     long length = PART_BYTES * (count + 1L);
-    whole(file, "length of the header", text(fixed, 184, 8), length, length);
+    parseInteger(file, "length of the header", text(fixed, 184, 8), length, length);
     String fields = new String(source.bytes(PART_BYTES, PART_BYTES * count), ISO_8859_1);
     if (fields.length() < PART_BYTES * count) {
       throw new UnreadableTableException(
@@ -98,7 +101,9 @@ record EdfHeader(
               number(text(fields, 112 * count + 8 * i, 8)),
               number(text(fields, 120 * count + 8 * i, 8)),
               number(text(fields, 128 * count + 8 * i, 8)),
-              (int) whole(file, "number of samples", samples, 0, SignalReader.MAX_FRAME_SAMPLES)));
+              (int)
+                  parseInteger(
+                      file, "number of samples", samples, 0, SignalReader.MAX_FRAME_SAMPLES)));
     }
     EdfHeader header =
         new EdfHeader(
@@ -153,7 +158,7 @@ record EdfHeader(
     }
   }
 
-  private static long whole(String file, String field, String text, long least, long most) {
+  private static long parseInteger(String file, String field, String text, long least, long most) {
     double value = number(text);
     if (!(value >= least && value <= most && value == Math.rint(value))) {
       String right = least == most ? "" + least : "from " + least + " to " + most;

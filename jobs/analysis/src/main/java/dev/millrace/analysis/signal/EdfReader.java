@@ -52,14 +52,17 @@ final class EdfReader implements SignalReader {
 
   private void checkSignals() {
     if (channels.isEmpty()) {
-      throw bad("it has no signal with samples and a range", "give the file with the signals");
+      throw badRecording(
+          "it has no signal with samples and a range", "give the file with the signals");
     }
     double seconds = header.recordSeconds();
     if (!(seconds >= 1e-6 && seconds * Math.max(1, storedRecords()) <= MAX_SECONDS)) {
-      throw bad("the duration of its data records is not valid", "export the recording again");
+      throw badRecording(
+          "the duration of its data records is not valid", "export the recording again");
     }
     if (header.discontinuous() && header.signals().stream().noneMatch(Signal::isAnnotations)) {
-      throw bad("it is EDF+D, but no annotations give its times", "export the recording again");
+      throw badRecording(
+          "it is EDF+D, but no annotations give its times", "export the recording again");
     }
   }
 
@@ -103,20 +106,21 @@ final class EdfReader implements SignalReader {
     long runRecords = 0;
     for (long record = 1; record <= count && frames.wantsMore(); record++) {
       readRecord(input, frame);
-      double due = runSeconds + runRecords * header.recordSeconds();
-      double seconds = header.discontinuous() ? annotations.onset(record - 1) - firstOnset : due;
+      double expectedSeconds = runSeconds + runRecords * header.recordSeconds();
+      double seconds =
+          header.discontinuous() ? annotations.onset(record - 1) - firstOnset : expectedSeconds;
       if (Double.isNaN(seconds)) {
         frames.reject(1, "the data record has no time", "data record " + record);
-      } else if (seconds < due - tolerance) {
+      } else if (seconds < expectedSeconds - tolerance) {
         frames.reject(
             1, "the data record begins before the last one ends", "data record " + record);
-      } else if (seconds > due + tolerance) {
+      } else if (seconds > expectedSeconds + tolerance) {
         runSeconds = seconds;
         runRecords = 1;
         frames.frame(seconds, frame);
       } else {
         runRecords++;
-        frames.frame(due, frame);
+        frames.frame(expectedSeconds, frame);
       }
     }
     if (count < expected) {
@@ -153,7 +157,7 @@ final class EdfReader implements SignalReader {
     return !signal.isAnnotations() && signal.samples() > 0 && signal.hasRange();
   }
 
-  private UnreadableTableException bad(String why, String remedy) {
+  private UnreadableTableException badRecording(String why, String remedy) {
     return new UnreadableTableException(source.name(), why, remedy);
   }
 }

@@ -11,75 +11,77 @@ import java.util.stream.IntStream;
 final class FrameRows {
   /// Marks a channel that has no sample at a row's time. This is different from a missing value,
   /// which is NaN.
-  static final double NOT_DUE = Double.POSITIVE_INFINITY;
+  static final double NO_SAMPLE = Double.POSITIVE_INFINITY;
 
   interface Target {
     /// Takes the next row.
     ///
-    /// @param values one for each channel: a number, NaN or [#NOT_DUE]; the array is reused
+    /// @param values one for each channel: a number, NaN or [#NO_SAMPLE]; the array is reused
     void row(double seconds, double[] values) throws IOException;
   }
 
-  private final int[] counts;
+  private final int[] samplesPerFrame;
   private final int[] starts;
   private final double frameSeconds;
 
   /// The times of the rows, as fractions of a frame. Equal fractions always yield the same
   /// `double`.
-  private final double[] shares;
+  private final double[] rowOffsets;
 
   private final int[] taken;
   private final double[] row;
 
   FrameRows(List<Channel> channels, double framesPerSecond) {
-    this.counts = channels.stream().mapToInt(Channel::samplesPerFrame).toArray();
-    this.starts = new int[counts.length];
-    for (int i = 1; i < counts.length; i++) {
-      starts[i] = starts[i - 1] + counts[i - 1];
+    this.samplesPerFrame = channels.stream().mapToInt(Channel::samplesPerFrame).toArray();
+    this.starts = new int[samplesPerFrame.length];
+    for (int i = 1; i < samplesPerFrame.length; i++) {
+      starts[i] = starts[i - 1] + samplesPerFrame[i - 1];
     }
     this.frameSeconds = 1 / framesPerSecond;
     double[] all =
-        IntStream.of(counts)
+        IntStream.of(samplesPerFrame)
             .distinct()
             .boxed()
             .flatMapToDouble(
                 count -> IntStream.range(0, count).mapToDouble(i -> (double) i / count))
             .sorted()
             .toArray();
-    this.shares =
+    this.rowOffsets =
         IntStream.range(0, all.length)
             .filter(i -> i == 0 || all[i] > all[i - 1])
             .mapToDouble(i -> all[i])
             .toArray();
-    this.taken = new int[counts.length];
-    this.row = new double[counts.length];
+    this.taken = new int[samplesPerFrame.length];
+    this.row = new double[samplesPerFrame.length];
   }
 
   int rowsPerFrame() {
-    return shares.length;
+    return rowOffsets.length;
   }
 
   /// Returns the number of decimal places needed to keep the rows' times distinct.
   int timeDecimals() {
-    double least = 1 - shares[shares.length - 1];
-    for (int i = 1; i < shares.length; i++) {
-      least = Math.min(least, shares[i] - shares[i - 1]);
+    double least = 1 - rowOffsets[rowOffsets.length - 1];
+    for (int i = 1; i < rowOffsets.length; i++) {
+      least = Math.min(least, rowOffsets[i] - rowOffsets[i - 1]);
     }
     return Math.max(3, NumberRows.decimals(least * frameSeconds));
   }
 
   void split(double seconds, double[] frame, Target target) throws IOException {
-    if (shares.length == 1) {
+    if (rowOffsets.length == 1) {
       target.row(seconds, frame);
       return;
     }
     Arrays.fill(taken, 0);
-    for (double share : shares) {
-      for (int i = 0; i < counts.length; i++) {
-        boolean due = counts[i] == shares.length || (double) taken[i] / counts[i] == share;
-        row[i] = due ? frame[starts[i] + taken[i]++] : NOT_DUE;
+    for (double rowOffset : rowOffsets) {
+      for (int i = 0; i < samplesPerFrame.length; i++) {
+        boolean due =
+            samplesPerFrame[i] == rowOffsets.length
+                || (double) taken[i] / samplesPerFrame[i] == rowOffset;
+        row[i] = due ? frame[starts[i] + taken[i]++] : NO_SAMPLE;
       }
-      target.row(seconds + share * frameSeconds, row);
+      target.row(seconds + rowOffset * frameSeconds, row);
     }
   }
 }

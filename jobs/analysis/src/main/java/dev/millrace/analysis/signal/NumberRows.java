@@ -19,8 +19,8 @@ final class NumberRows {
 
   private static final VarHandle WORDS =
       MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
-  private static final int KNOWN = 1 << 11;
-  private static final int MAX_KNOWN_VALUE = 99_999;
+  private static final int CACHE_SLOTS = 1 << 11;
+  private static final int MAX_CACHED_VALUE = 99_999;
   private static final long[] POWERS = new long[MAX_DECIMALS + 1];
 
   /// The powers of ten in `POWERS` as doubles, which saves a conversion for every cell.
@@ -47,9 +47,9 @@ final class NumberRows {
   private int length;
 
   // An ADC produces few distinct values, so the text of recent ones is cached, in 8 bytes each.
-  private final long[] knownKeys = new long[KNOWN];
-  private final long[] knownTexts = new long[KNOWN];
-  private final byte[] knownLengths = new byte[KNOWN];
+  private final long[] cachedKeys = new long[CACHE_SLOTS];
+  private final long[] cachedTexts = new long[CACHE_SLOTS];
+  private final byte[] cachedLengths = new byte[CACHE_SLOTS];
 
   // Times increase slowly, so all but their last three digits can usually be copied from the
   // previous row.
@@ -125,25 +125,25 @@ final class NumberRows {
   }
 
   private void number(long scaled, int decimals) {
-    if (Math.abs(scaled) > MAX_KNOWN_VALUE) {
-      large(scaled, decimals);
+    if (Math.abs(scaled) > MAX_CACHED_VALUE) {
+      writeLargeNumber(scaled, decimals);
       return;
     }
     long key = scaled * (MAX_DECIMALS + 1) + decimals;
-    int slot = (int) key & (KNOWN - 1);
+    int slot = (int) key & (CACHE_SLOTS - 1);
     int start = length;
-    if (knownKeys[slot] == key && knownLengths[slot] > 0) {
-      WORDS.set(buffer, start, knownTexts[slot]);
-      length += knownLengths[slot];
+    if (cachedKeys[slot] == key && cachedLengths[slot] > 0) {
+      WORDS.set(buffer, start, cachedTexts[slot]);
+      length += cachedLengths[slot];
       return;
     }
     digits(scaled, decimals);
-    knownKeys[slot] = key;
-    knownTexts[slot] = (long) WORDS.get(buffer, start);
-    knownLengths[slot] = (byte) (length - start <= Long.BYTES ? length - start : 0);
+    cachedKeys[slot] = key;
+    cachedTexts[slot] = (long) WORDS.get(buffer, start);
+    cachedLengths[slot] = (byte) (length - start <= Long.BYTES ? length - start : 0);
   }
 
-  private void large(long scaled, int decimals) {
+  private void writeLargeNumber(long scaled, int decimals) {
     long tail = scaled - headFrom;
     int start = length;
     if (decimals == headDecimals && tail > 0 && tail < 1000) {

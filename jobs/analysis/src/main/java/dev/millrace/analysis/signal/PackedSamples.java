@@ -10,7 +10,7 @@ final class PackedSamples implements SampleInput {
   /// group, with the next one in the lowest bits.
   private int group;
 
-  private int grouped;
+  private int samplesLeftInGroup;
 
   PackedSamples(ByteInput bytes, WfdbFormat format) {
     this.bytes = bytes;
@@ -52,19 +52,19 @@ final class PackedSamples implements SampleInput {
   }
 
   private int nextOfGroup() {
-    if (grouped == 0) {
+    if (samplesLeftInGroup == 0) {
       readGroup();
     }
     int unused = Integer.SIZE - format.bits();
     int sample = (group << unused) >> unused;
     group >>= format.bits();
-    grouped--;
+    samplesLeftInGroup--;
     return sample;
   }
 
   private void readGroup() {
-    grouped = format == WfdbFormat.PAIRS ? 2 : 3;
-    int word = bytes.signed(grouped + 1);
+    samplesLeftInGroup = format == WfdbFormat.PAIRS ? 2 : 3;
+    int word = bytes.signed(samplesLeftInGroup + 1);
     group =
         switch (format) {
           case PAIRS -> bits(word, 0, 12) | (bits(word, 16, 8) << 12) | (bits(word, 12, 4) << 20);

@@ -23,14 +23,14 @@ final class Preview implements SignalReader.Frames {
     double first = Double.NaN;
     int count;
 
-    Sampled(int perFrame, int wanted) {
+    Sampled(int perFrame, int channelIndexes) {
       this.perFrame = perFrame;
-      this.samples = new double[wanted];
+      this.samples = new double[channelIndexes];
     }
   }
 
   /// Reads the channels with these indexes.
-  Preview(SignalReader reader, List<Integer> wanted) throws IOException {
+  Preview(SignalReader reader, List<Integer> channelIndexes) throws IOException {
     List<Channel> all = reader.channels();
     this.channels = new Sampled[all.size()];
     for (int i = 0; i < channels.length; i++) {
@@ -38,9 +38,12 @@ final class Preview implements SignalReader.Frames {
       int count = (int) Math.ceil(SECONDS * perFrame * reader.framesPerSecond());
       channels[i] =
           new Sampled(
-              perFrame, wanted.contains(i) ? Math.min(count, MAX_SAMPLES / wanted.size()) : 0);
+              perFrame,
+              channelIndexes.contains(i)
+                  ? Math.min(count, MAX_SAMPLES / channelIndexes.size())
+                  : 0);
     }
-    this.incomplete = wanted.size();
+    this.incomplete = channelIndexes.size();
     if (incomplete > 0) {
       reader.read(this);
     }

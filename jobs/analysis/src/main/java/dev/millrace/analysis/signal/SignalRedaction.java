@@ -33,13 +33,13 @@ public final class SignalRedaction {
   /// result needs their text and it may name a person.
   ///
   /// @param files the recording's files, with the main file first
-  /// @param mostRecords the maximum number of data records to search for annotations
+  /// @param maxRecords the maximum number of data records to search for annotations
   /// @throws UnreadableTableException if a header can't be read
-  public static Optional<List<Source>> of(List<Source> files, long mostRecords) {
+  public static Optional<List<Source>> of(List<Source> files, long maxRecords) {
     Source main = files.getFirst();
     List<String> parts = Signals.parts(Recording.of(files));
     if (!files.stream().skip(1).map(Source::name).allMatch(parts::contains)
-        || (!Signals.isWfdb(main.name()) && hasAnnotations(main, mostRecords))) {
+        || (!Signals.isWfdb(main.name()) && hasAnnotations(main, maxRecords))) {
       return Optional.empty();
     }
     return Optional.of(
@@ -50,9 +50,9 @@ public final class SignalRedaction {
             : List.of(new BlankedEdf(main, EdfHeader.read(main))));
   }
 
-  private static boolean hasAnnotations(Source edf, long mostRecords) {
+  private static boolean hasAnnotations(Source edf, long maxRecords) {
     var annotations = new EdfAnnotations(edf, EdfHeader.read(edf));
-    return LongStream.range(0, Math.min(mostRecords, annotations.records()))
+    return LongStream.range(0, Math.min(maxRecords, annotations.records()))
         .anyMatch(record -> !annotations.of(record, 0).isEmpty());
   }
 
@@ -91,7 +91,9 @@ public final class SignalRedaction {
       read.blank(IDENTITY_FROM, RECORDING_FROM, ' ');
       if (position < IDENTITY_TO) {
         read.blank(
-            RECORDING_FROM + kept(START_DATE, read, RECORDING_FROM, IDENTITY_TO), IDENTITY_TO, ' ');
+            RECORDING_FROM + preservedPrefixLength(START_DATE, read, RECORDING_FROM, IDENTITY_TO),
+            IDENTITY_TO,
+            ' ');
       }
       long step = header.recordBytes();
       if (step > 0) {
@@ -109,7 +111,10 @@ public final class SignalRedaction {
       for (EdfHeader.Signal signal : header.signals()) {
         long to = from + (long) header.sampleBytes() * signal.samples();
         if (signal.isAnnotations() && from < read.end() && to > read.position) {
-          read.blank(from + kept(ONSET, read, from, Math.min(to, from + ONSET_BYTES)), to, 0);
+          read.blank(
+              from + preservedPrefixLength(ONSET, read, from, Math.min(to, from + ONSET_BYTES)),
+              to,
+              0);
         }
         from = to;
       }
@@ -117,7 +122,7 @@ public final class SignalRedaction {
 
     /// Returns the number of bytes at the start of a range that match `pattern` and so must not be
     /// blanked.
-    private int kept(Pattern pattern, Span read, long from, long to) {
+    private int preservedPrefixLength(Pattern pattern, Span read, long from, long to) {
       byte[] bytes;
       if (from >= read.position && to <= read.end()) {
         bytes = new byte[(int) (to - from)];

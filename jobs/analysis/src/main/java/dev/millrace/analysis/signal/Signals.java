@@ -29,7 +29,7 @@ public final class Signals {
   static final String TIME = "Time [s]";
 
   /// The vital sign result files that have time columns.
-  private static final List<String> TIMED =
+  private static final List<String> TABLES_WITH_TIMES =
       List.of("cleaned.csv", "windows.csv", "gaps.csv", "episodes.csv", "news2.csv", "grid.csv");
 
   private Signals() {}
@@ -137,7 +137,7 @@ public final class Signals {
 
   private static void addClockTimes(RecordingClock clock, Output output) throws IOException {
     if (clock.start().isPresent()) {
-      for (String table : TIMED) {
+      for (String table : TABLES_WITH_TIMES) {
         ClockColumns.add(output, table, clock);
       }
     }

@@ -31,18 +31,19 @@ final class VitalSignTable implements SignalReader.Frames, Rows.Opener {
     final int index;
     final Channel channel;
     final int decimals;
-    final boolean fast;
-    double dueSeconds;
+    final boolean hasWaveformRate;
+    double nextValueSeconds;
 
     Sign(int index, ChannelRoles roles) {
       this.index = index;
       this.channel = roles.channels().get(index);
       this.decimals = NumberRows.decimals(channel.resolution());
-      this.fast = roles.hertz(index) > ChannelRoles.FASTEST_TREND_HERTZ;
+      this.hasWaveformRate = roles.hertz(index) > ChannelRoles.FASTEST_TREND_HERTZ;
     }
 
     boolean isDue(double seconds, double[] values) {
-      return values[index] != FrameRows.NOT_DUE && (!fast || seconds >= dueSeconds);
+      return values[index] != FrameRows.NO_SAMPLE
+          && (!hasWaveformRate || seconds >= nextValueSeconds);
     }
   }
 
@@ -70,20 +71,20 @@ final class VitalSignTable implements SignalReader.Frames, Rows.Opener {
 
   private void row(double exactSeconds, double[] values) throws IOException {
     double seconds = NumberRows.round(exactSeconds, timeDecimals);
-    boolean due = false;
+    boolean hasValue = false;
     for (Sign sign : signs) {
-      due |= sign.isDue(seconds, values);
+      hasValue |= sign.isDue(seconds, values);
     }
-    if (!due) {
+    if (!hasValue) {
       return;
     }
-    output.check();
+    output.checkCancelled();
     table.cell(seconds, timeDecimals);
     for (Sign sign : signs) {
       double value = Double.NaN;
       if (sign.isDue(seconds, values)) {
-        value = sign.channel.shown(values[sign.index]);
-        sign.dueSeconds = Math.floor(seconds) + 1;
+        value = sign.channel.displayedValue(values[sign.index]);
+        sign.nextValueSeconds = Math.floor(seconds) + 1;
       }
       table.cell(value, sign.decimals);
     }

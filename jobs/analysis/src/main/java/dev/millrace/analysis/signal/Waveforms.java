@@ -40,18 +40,18 @@ final class Waveforms implements SignalReader.Frames {
   private final CsvWriter rejects;
   private final ChannelProcessor[] processors;
   private final Map<Integer, ArterialWave> pressures = new TreeMap<>();
-  private final boolean rejecting;
+  private final boolean mayRejectRows;
   private final int[] leads;
   private final double leadHertz;
   private final @Nullable EcgAnalysis ecg;
   private long leadSamples;
 
   /// The time at which the next frame is due.
-  private double dueSeconds;
+  private double nextFrameSeconds;
 
   private final double[] times = new double[BATCH_ROWS];
   private final double[][] cells;
-  private int batched;
+  private int rowsInBatch;
 
   /// @param signs the statistics of the vital signs, or an empty map if they could not be analysed
   Waveforms(
@@ -86,7 +86,7 @@ final class Waveforms implements SignalReader.Frames {
                 channel.name(), roles.hertz(i), reader.clock()::at, template, output, findings));
       }
     }
-    this.rejecting = Arrays.stream(processors).anyMatch(ChannelProcessor::mayReject);
+    this.mayRejectRows = Arrays.stream(processors).anyMatch(ChannelProcessor::mayReject);
     this.cells = new double[processors.length][BATCH_ROWS];
     this.leads = roles.leads().stream().mapToInt(Integer::intValue).toArray();
     this.leadHertz = leads.length == 0 ? 0 : roles.hertz(leads[0]);
@@ -107,37 +107,37 @@ final class Waveforms implements SignalReader.Frames {
 
   @Override
   public void frame(double seconds, double[] values) throws IOException {
-    if (seconds - dueSeconds > leastGapSeconds) {
+    if (seconds - nextFrameSeconds > leastGapSeconds) {
       gap(seconds);
     }
     rows.split(seconds, values, target);
-    dueSeconds = seconds + frameSeconds;
+    nextFrameSeconds = seconds + frameSeconds;
   }
 
   @Override
   public void frames(double[] seconds, double[][] columns, int count) throws IOException {
-    if (rejecting || seconds[0] - dueSeconds > leastGapSeconds) {
+    if (mayRejectRows || seconds[0] - nextFrameSeconds > leastGapSeconds) {
       SignalReader.Frames.super.frames(seconds, columns, count);
       return;
     }
     for (int done = 0; done < count; ) {
-      int length = Math.min(count - done, BATCH_ROWS - batched);
-      System.arraycopy(seconds, done, times, batched, length);
+      int length = Math.min(count - done, BATCH_ROWS - rowsInBatch);
+      System.arraycopy(seconds, done, times, rowsInBatch, length);
       for (int i = 0; i < cells.length; i++) {
-        System.arraycopy(columns[i], done, cells[i], batched, length);
+        System.arraycopy(columns[i], done, cells[i], rowsInBatch, length);
       }
       done += length;
-      batched += length;
-      if (batched == BATCH_ROWS) {
+      rowsInBatch += length;
+      if (rowsInBatch == BATCH_ROWS) {
         endBatch();
       }
     }
-    dueSeconds = seconds[count - 1] + frameSeconds;
+    nextFrameSeconds = seconds[count - 1] + frameSeconds;
   }
 
   @Override
-  public void reject(long count, String reason, String place) throws IOException {
-    rejectRows(count * rows.rowsPerFrame(), reason, place);
+  public void reject(long count, String reason, String location) throws IOException {
+    rejectRows(count * rows.rowsPerFrame(), reason, location);
   }
 
   void finish() throws IOException {
@@ -159,7 +159,7 @@ final class Waveforms implements SignalReader.Frames {
   private void gap(double toSeconds) throws IOException {
     endBatch();
     for (ChannelProcessor processor : processors) {
-      processor.beginGap(dueSeconds);
+      processor.beginGap(nextFrameSeconds);
     }
     skipLeads(Math.max(0, Math.round(toSeconds * leadHertz) - leadSamples));
   }
@@ -173,14 +173,14 @@ final class Waveforms implements SignalReader.Frames {
 
   private void row(double seconds, double[] values) throws IOException {
     for (int i = 0; i < processors.length; i++) {
-      if (rejecting && processors[i].rejects(values[i])) {
+      if (mayRejectRows && processors[i].rejects(values[i])) {
         rejectRow(seconds, values, i);
         return;
       }
-      cells[i][batched] = values[i];
+      cells[i][rowsInBatch] = values[i];
     }
-    times[batched] = seconds;
-    if (++batched == BATCH_ROWS) {
+    times[rowsInBatch] = seconds;
+    if (++rowsInBatch == BATCH_ROWS) {
       endBatch();
     }
   }
@@ -193,11 +193,11 @@ final class Waveforms implements SignalReader.Frames {
             + " at second "
             + CsvWriter.plain(NumberRows.round(seconds, timeDecimals)));
     for (int i = 0; i < processors.length; i++) {
-      if (values[i] != FrameRows.NOT_DUE) {
+      if (values[i] != FrameRows.NO_SAMPLE) {
         processors[i].beginGap(seconds);
       }
     }
-    skipLeads(leads.length > 0 && values[leads[0]] != FrameRows.NOT_DUE ? 1 : 0);
+    skipLeads(leads.length > 0 && values[leads[0]] != FrameRows.NO_SAMPLE ? 1 : 0);
   }
 
   private void rejectRows(long count, String reason, String text) throws IOException {
@@ -207,13 +207,13 @@ final class Waveforms implements SignalReader.Frames {
   }
 
   private void endBatch() throws IOException {
-    output.check();
-    findings.kept(batched);
+    output.checkCancelled();
+    findings.kept(rowsInBatch);
     for (int i = 0; i < processors.length; i++) {
-      processors[i].add(times, cells[i], batched);
+      processors[i].add(times, cells[i], rowsInBatch);
     }
     for (var wave : pressures.entrySet()) {
-      for (int row = 0; row < batched; row++) {
+      for (int row = 0; row < rowsInBatch; row++) {
         wave.getValue().add(times[row], cells[wave.getKey()][row]);
       }
     }
@@ -223,7 +223,7 @@ final class Waveforms implements SignalReader.Frames {
     if (cleaned != null) {
       write(cleaned);
     }
-    batched = 0;
+    rowsInBatch = 0;
   }
 
   private void passLeads(EcgAnalysis analysis) throws IOException {
@@ -234,16 +234,16 @@ final class Waveforms implements SignalReader.Frames {
       complete &= processors[leads[i]].wasComplete();
     }
     if (complete) {
-      analysis.addAll(columns, batched);
-      leadSamples += batched;
+      analysis.addAll(columns, rowsInBatch);
+      leadSamples += rowsInBatch;
       return;
     }
     double[] samples = new double[leads.length];
-    for (int row = 0; row < batched; row++) {
+    for (int row = 0; row < rowsInBatch; row++) {
       for (int i = 0; i < samples.length; i++) {
         samples[i] = cells[leads[i]][row];
       }
-      if (samples[0] != FrameRows.NOT_DUE) {
+      if (samples[0] != FrameRows.NO_SAMPLE) {
         analysis.add(samples);
         leadSamples++;
       }
@@ -251,11 +251,11 @@ final class Waveforms implements SignalReader.Frames {
   }
 
   private void write(NumberRows table) throws IOException {
-    for (int row = 0; row < batched; row++) {
+    for (int row = 0; row < rowsInBatch; row++) {
       table.cell(times[row], timeDecimals);
       for (int i = 0; i < processors.length; i++) {
         double cell = cells[i][row];
-        table.cell(cell == FrameRows.NOT_DUE ? Double.NaN : cell, processors[i].decimals);
+        table.cell(cell == FrameRows.NO_SAMPLE ? Double.NaN : cell, processors[i].decimals);
       }
       table.endRow();
     }

@@ -13,31 +13,32 @@ import java.util.stream.Stream;
 final class WfdbFile {
   private final Source source;
   private final Signal[] signals;
-  private final int[] places;
+  private final int[] frameOffsets;
   private final SampleInput input;
-  private final int invalid;
-  private final boolean differences;
+  private final int missingSampleCode;
+  private final boolean storesDifferences;
   private final int[] previous;
-  private final int[] sums;
+  private final int[] checksums;
   private final long storedFrames;
   private long framesLeft;
   private int[] batch = new int[0];
 
   /// @param signals all signals in the file, in order
-  /// @param places the offset of each signal in a frame of the recording, or -1 to skip the signal
-  WfdbFile(Source source, List<Signal> signals, int[] places, int bufferBytes) {
+  /// @param frameOffsets the offset of each signal in a frame of the recording, or -1 to skip the
+  ///   signal
+  WfdbFile(Source source, List<Signal> signals, int[] frameOffsets, int bufferBytes) {
     Signal first = signals.getFirst();
     this.source = source;
     this.signals = signals.toArray(Signal[]::new);
-    this.places = places;
+    this.frameOffsets = frameOffsets;
     this.input =
         first.format().isFlac()
             ? new FlacSamples(source, signals, bufferBytes)
             : new PackedSamples(new ByteInput(source, first.offset(), bufferBytes), first.format());
-    this.invalid = first.format().invalid();
-    this.differences = first.format() == WfdbFormat.DIFFERENCES;
+    this.missingSampleCode = first.format().invalid();
+    this.storesDifferences = first.format() == WfdbFormat.DIFFERENCES;
     this.previous = signals.stream().mapToInt(Signal::initial).toArray();
-    this.sums = new int[places.length];
+    this.checksums = new int[frameOffsets.length];
     this.storedFrames = input.count() / signals.stream().mapToLong(Signal::samplesPerFrame).sum();
   }
 
@@ -60,8 +61,8 @@ final class WfdbFile {
   void begin(long frames, double[] scratch) {
     framesLeft = frames;
     int skew = 0;
-    for (int i = 0; i < places.length; i++) {
-      skew = places[i] < 0 ? skew : signals[i].skew();
+    for (int i = 0; i < frameOffsets.length; i++) {
+      skew = frameOffsets[i] < 0 ? skew : signals[i].skew();
     }
     for (; skew > 0 && framesLeft > 0; skew--) {
       read(scratch);
@@ -75,15 +76,17 @@ final class WfdbFile {
     for (int i = 0; i < signals.length; i++) {
       Signal signal = signals[i];
       for (int k = 0; k < signal.samplesPerFrame(); k++) {
-        int sample = stored ? input.next() : invalid;
-        if (differences && stored) {
+        int sample = stored ? input.next() : missingSampleCode;
+        if (storesDifferences && stored) {
           sample += previous[i];
           previous[i] = sample;
         }
-        sums[i] += stored ? sample : 0;
-        if (places[i] >= 0) {
-          frame[places[i] + k] =
-              sample == invalid ? Double.NaN : (sample - signal.baseline()) / signal.gain();
+        checksums[i] += stored ? sample : 0;
+        if (frameOffsets[i] >= 0) {
+          frame[frameOffsets[i] + k] =
+              sample == missingSampleCode
+                  ? Double.NaN
+                  : (sample - signal.baseline()) / signal.gain();
         }
       }
     }
@@ -91,7 +94,7 @@ final class WfdbFile {
 
   /// Whether [#readColumns] can read this file.
   boolean hasPlainFrames() {
-    return !differences
+    return !storesDifferences
         && Stream.of(signals)
             .allMatch(signal -> signal.samplesPerFrame() == 1 && signal.skew() == 0);
   }
@@ -102,16 +105,16 @@ final class WfdbFile {
     batch = batch.length < count * width ? new int[count * width] : batch;
     input.read(batch, count * width);
     for (int i = 0; i < width; i++) {
-      double[] column = columns[places[i]];
+      double[] column = columns[frameOffsets[i]];
       var baseline = signals[i].baseline();
       double gain = signals[i].gain();
       int sum = 0;
       for (int row = 0; row < count; row++) {
         int sample = batch[row * width + i];
         sum += sample;
-        column[row] = sample == invalid ? Double.NaN : (sample - baseline) / gain;
+        column[row] = sample == missingSampleCode ? Double.NaN : (sample - baseline) / gain;
       }
-      sums[i] += sum;
+      checksums[i] += sum;
     }
   }
 
@@ -119,7 +122,8 @@ final class WfdbFile {
   List<String> wrongChecksums() {
     List<String> names = new ArrayList<>();
     for (int i = 0; i < signals.length; i++) {
-      if (places[i] >= 0 && (short) sums[i] != (short) signals[i].checksum().orElse(sums[i])) {
+      if (frameOffsets[i] >= 0
+          && (short) checksums[i] != (short) signals[i].checksum().orElse(checksums[i])) {
         names.add(signals[i].name());
       }
     }

@@ -44,7 +44,7 @@ record WfdbHeader(
   /// @param offset the number of bytes in the file before the samples
   /// @param gain ADC steps per physical unit
   /// @param baseline the sample value that corresponds to 0 physical units
-  /// @param unit [Channel#STEPS] if the header has no gain
+  /// @param unit [Channel#ADC_UNIT] if the header has no gain
   /// @param initial the sample to which the first difference is added
   record Signal(
       String file,
@@ -145,7 +145,7 @@ record WfdbHeader(
         number(format.group(4), 0),
         gain == 0 ? 1 : gain,
         number(scale.group(2), zero),
-        gain == 0 ? Channel.STEPS : Objects.requireNonNullElse(scale.group(3), "mV"),
+        gain == 0 ? Channel.ADC_UNIT : Objects.requireNonNullElse(scale.group(3), "mV"),
         fields.length > 5 && code == WfdbFormat.DIFFERENCES
             ? Integer.parseInt(fields[5])
             : (int) zero,

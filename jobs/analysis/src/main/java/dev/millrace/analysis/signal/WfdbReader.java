@@ -37,8 +37,8 @@ final class WfdbReader implements SignalReader {
   private final Consumer<String> warnings;
   private final WfdbHeader header;
   private final Map<Key, Channel> channels = new LinkedHashMap<>();
-  private final Map<Key, Integer> places = new HashMap<>();
-  private final Set<Key> sampled = new HashSet<>();
+  private final Map<Key, Integer> frameOffsets = new HashMap<>();
+  private final Set<Key> channelsWithSamples = new HashSet<>();
   private int frameSamples;
 
   /// @throws UnreadableTableException if a header is missing or wrong
@@ -127,7 +127,7 @@ final class WfdbReader implements SignalReader {
                 .formatted(file.name(), file.storedFrames()));
       }
     }
-    if (!passAll(files, first, count, frame, frames)) {
+    if (!deliverFrames(files, first, count, frame, frames)) {
       return;
     }
     if (count < expected) {
@@ -135,14 +135,14 @@ final class WfdbReader implements SignalReader {
       warnings.accept(place + ": copy the whole file again");
       frames.reject(expected - count, "the file is truncated", place);
     } else if (declared > 0) {
-      Arrays.stream(files).forEach(file -> check(file, declared));
+      Arrays.stream(files).forEach(file -> warnOfMismatches(file, declared));
     }
   }
 
   /// Delivers `count` frames from the files to `frames`. Returns false if the receiver wanted no
   /// more before the end.
-  private boolean passAll(WfdbFile[] files, long first, long count, double[] frame, Frames frames)
-      throws IOException {
+  private boolean deliverFrames(
+      WfdbFile[] files, long first, long count, double[] frame, Frames frames) throws IOException {
     boolean plain =
         frameSamples == channels.size() && Arrays.stream(files).allMatch(WfdbFile::hasPlainFrames);
     double[] seconds = new double[(int) Math.min(BATCH_FRAMES, count)];
@@ -160,7 +160,7 @@ final class WfdbReader implements SignalReader {
         fillTimes(seconds, (double) (first + i), header.hertz());
         frames.frames(seconds, columns, length);
       } else {
-        pass(files, first + i, length, frame, frames);
+        deliverSingleFrames(files, first + i, length, frame, frames);
       }
     }
     return true;
@@ -172,8 +172,8 @@ final class WfdbReader implements SignalReader {
     }
   }
 
-  private void pass(WfdbFile[] files, long first, int count, double[] frame, Frames frames)
-      throws IOException {
+  private void deliverSingleFrames(
+      WfdbFile[] files, long first, int count, double[] frame, Frames frames) throws IOException {
     for (int i = 0; i < count; i++) {
       for (WfdbFile file : files) {
         file.read(frame);
@@ -182,7 +182,7 @@ final class WfdbReader implements SignalReader {
     }
   }
 
-  private void check(WfdbFile file, long declared) {
+  private void warnOfMismatches(WfdbFile file, long declared) {
     for (String name : file.wrongChecksums()) {
       warnings.accept(
           "%s: the samples of %s do not match the checksum in the header: the file may be damaged"
@@ -215,12 +215,13 @@ final class WfdbReader implements SignalReader {
             segment.file(), name + " has two formats", "correct the header");
       }
       for (int skew : stored.stream().mapToInt(Signal::skew).distinct().toArray()) {
-        int[] wanted =
+        int[] offsetsInFrame =
             indexes.stream()
-                .mapToInt(
-                    i -> signals.get(i).skew() == skew ? places.getOrDefault(keys.get(i), -1) : -1)
+                .mapToInt(i ->
+                    signals.get(i).skew() == skew ? frameOffsets.getOrDefault(keys.get(i), -1) : -1)
                 .toArray();
-        files.add(new WfdbFile(sibling(name), stored, wanted, (int) (BUFFER_BYTES / passes)));
+        files.add(
+            new WfdbFile(sibling(name), stored, offsetsInFrame, (int) (BUFFER_BYTES / passes)));
       }
     });
     return files;
@@ -234,14 +235,14 @@ final class WfdbReader implements SignalReader {
       Channel known = channels.get(keys.get(i));
       // A layout segment only declares a signal, often without a gain, so use the first segment
       // that has samples.
-      boolean first = signal.format() != WfdbFormat.NONE && sampled.add(keys.get(i));
-      if (first && signal.unit().equals(Channel.STEPS)) {
+      boolean first = signal.format() != WfdbFormat.NONE && channelsWithSamples.add(keys.get(i));
+      if (first && signal.unit().equals(Channel.ADC_UNIT)) {
         warnings.accept(
             signal.name()
                 + " is uncalibrated, because its gain is 0 or missing: its values are steps of the converter");
       }
       if (known == null) {
-        places.put(keys.get(i), frameSamples);
+        frameOffsets.put(keys.get(i), frameSamples);
         frameSamples += signal.samplesPerFrame();
       } else if (known.samplesPerFrame() != signal.samplesPerFrame()
           || !(first || known.unit().equalsIgnoreCase(signal.unit()))) {

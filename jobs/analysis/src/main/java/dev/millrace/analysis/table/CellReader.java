@@ -30,20 +30,20 @@ final class CellReader {
       Pattern.compile("(?i)asy(?:s|stol[ei]e?)?|v[- ]?fib|vf|apn(?:o?ea|oe)?");
 
   /// A bound such as `<90` that equals a limit is stored as a value this far beyond the limit.
-  private static final double BEYOND = 0.1;
+  private static final double BOUND_OFFSET = 0.1;
 
   private static final int MAX_CELLS_OF_ROW = 20_000;
 
   private final int index;
   private final Field field;
   private final MissingCodes missing;
-  private final char mark;
+  private final char decimalMark;
   private final boolean numeric;
   private final double min;
   private final double max;
   private final double[] noSignal;
-  private final Cells.State outside;
-  private final Cells.State ofText;
+  private final Cells.State outOfRangeState;
+  private final Cells.State unparsedTextState;
   private final String unit;
   private final boolean temperature;
   private final boolean oxygen;
@@ -56,13 +56,13 @@ final class CellReader {
 
   /// @param item whether the field comes from a table with one row per measurement, where it may
   ///   have both numbers and texts
-  /// @param mark the decimal mark
-  CellReader(int index, Field field, boolean item, MissingCodes missing, char mark) {
+  /// @param decimalMark the decimal mark
+  CellReader(int index, Field field, boolean item, MissingCodes missing, char decimalMark) {
     Column column = field.column();
     this.index = index;
     this.field = field;
     this.missing = missing;
-    this.mark = mark;
+    this.decimalMark = decimalMark;
     this.numeric = column.numeric();
     this.min = column.min().orElse(Double.NEGATIVE_INFINITY);
     this.max = column.max().orElse(Double.POSITIVE_INFINITY);
@@ -71,11 +71,12 @@ final class CellReader {
             .mapToDouble(code -> code)
             .filter(code -> column.noSignalWith().isEmpty() || !column.inRange(code))
             .toArray();
-    this.outside =
+    this.outOfRangeState =
         column.outside().equals(Optional.of(Column.Outside.FLAG))
             ? Cells.State.FLAGGED
             : Cells.State.IMPOSSIBLE;
-    this.ofText = item && !field.hasRules() ? Cells.State.TEXT : Cells.State.NOT_A_NUMBER;
+    this.unparsedTextState =
+        item && !field.hasRules() ? Cells.State.TEXT : Cells.State.NOT_A_NUMBER;
     this.unit = Units.key(column.unit().orElse(""));
     this.temperature =
         column.news2().equals(Optional.of(Column.Parameter.TEMPERATURE))
@@ -127,7 +128,7 @@ final class CellReader {
   }
 
   void read(String text, Cells into) {
-    double number = numeric ? Numbers.parse(text, mark) : Double.NaN;
+    double number = numeric ? Numbers.parse(text, decimalMark) : Double.NaN;
     if (Double.isNaN(number)) {
       readText(text, into);
     } else {
@@ -138,7 +139,7 @@ final class CellReader {
   /// Reads a cell if it is a plain number, without allocating a string, and returns whether it was
   /// one.
   boolean readNumber(List<String> row, int column, Cells into) {
-    double number = numeric ? PlainCells.number(row, column, mark) : Double.NaN;
+    double number = numeric ? PlainCells.number(row, column, decimalMark) : Double.NaN;
     if (!Double.isNaN(number)) {
       readNumber(number, into);
     }
@@ -146,7 +147,7 @@ final class CellReader {
   }
 
   private void readNumber(double number, Cells into) {
-    if (missing.has("", number)) {
+    if (missing.isMissing("", number)) {
       into.add(index, Cells.State.MISSING, Double.NaN, "");
     } else {
       add(number, into);
@@ -162,14 +163,14 @@ final class CellReader {
     if (text.isEmpty()
         || ((numeric || parameter.isPresent())
             && Double.isNaN(meaning)
-            && missing.has(text, Double.NaN))) {
+            && missing.isMissing(text, Double.NaN))) {
       into.add(index, Cells.State.MISSING, Double.NaN, "");
     } else if (!numeric) {
       into.add(index, Cells.State.TEXT, meaning, text);
     } else {
       Quantity.of(text)
           .filter(quantity -> Units.key(quantity.unit()).equals(unit))
-          .map(quantity -> Numbers.parse(quantity.number(), mark))
+          .map(quantity -> Numbers.parse(quantity.number(), decimalMark))
           .filter(Double::isFinite)
           .ifPresentOrElse(number -> add(number, into), () -> readOther(text, into));
     }
@@ -186,13 +187,15 @@ final class CellReader {
     Column column = field.column();
     Quantity.Bound bound = Quantity.Bound.of(text).orElse(null);
     if (column.low().isEmpty() && column.high().isEmpty()) {
-      into.add(index, ofText, Double.NaN, text);
+      into.add(index, unparsedTextState, Double.NaN, text);
     } else if (Quantity.marked(text).isPresent()) {
       add(Quantity.marked(text).orElseThrow().value(), into);
     } else if (bound == null) {
       into.add(
           index,
-          OFF_SCALE.matcher(text).matches() || isAlarm(text) ? Cells.State.OFF_SCALE : ofText,
+          OFF_SCALE.matcher(text).matches() || isAlarm(text)
+              ? Cells.State.OFF_SCALE
+              : unparsedTextState,
           Double.NaN,
           text);
     } else {
@@ -212,7 +215,7 @@ final class CellReader {
       into.add(
           index,
           Cells.State.INFERRED,
-          value == limit ? Math.rint(100 * (value + bound.side() * BEYOND)) / 100 : value,
+          value == limit ? Math.rint(100 * (value + bound.side() * BOUND_OFFSET)) / 100 : value,
           text);
     }
   }
@@ -241,7 +244,7 @@ final class CellReader {
           Math.rint(value * 180 + 3200) / 100,
           CsvWriter.plain(written));
     } else {
-      into.add(index, possible ? Cells.State.VALUE : outside, value, "");
+      into.add(index, possible ? Cells.State.VALUE : outOfRangeState, value, "");
     }
   }
 }

@@ -31,7 +31,7 @@ final class CleanedRowSink implements ExternalSort.Sink, AutoCloseable {
   private final RowChangeLog changeLog;
   private final PulseCodes pulseCodes;
   private final List<Algorithm> algorithms;
-  private final boolean samples;
+  private final boolean rowsAreSamples;
   private final boolean writesCleaned;
   private final CleanedTable cleaned;
   private final @Nullable Map<String, Long> rowsByPerson;
@@ -40,7 +40,7 @@ final class CleanedRowSink implements ExternalSort.Sink, AutoCloseable {
 
   /// Holds, for each field, the values that mean a loose sensor only when another sensor is loose
   /// too.
-  private final double[][] doubtfulCodes;
+  private final double[][] looseSensorCodes;
 
   /// The rows of the current block. An entry that carries `EvenRows` represents only those rows,
   /// and not its own.
@@ -57,33 +57,33 @@ final class CleanedRowSink implements ExternalSort.Sink, AutoCloseable {
     void passTo(Algorithm algorithm) throws IOException;
   }
 
-  /// @param samples whether rows with the same time are successive samples, as opposed to parts of
-  ///   one moment
+  /// @param rowsAreSamples whether rows with the same time are successive samples, as opposed to
+  ///   parts of one moment
   CleanedRowSink(
       Layout layout,
-      TimeWriter clock,
+      TimeWriter timeWriter,
       RowChangeLog changeLog,
       Output output,
       List<Algorithm> algorithms,
-      boolean samples,
+      boolean rowsAreSamples,
       OutputStream file)
       throws IOException {
     this.fields = layout.fields();
     this.changeLog = changeLog;
     this.pulseCodes = new PulseCodes(fields);
     this.algorithms = algorithms;
-    this.samples = samples;
+    this.rowsAreSamples = rowsAreSamples;
     this.writesCleaned = layout.template().writesCleaned();
     this.rowsByPerson =
         layout.template().algorithm().flatMap(Template.Algorithm::script).isPresent()
             ? output.cleanedRows()
             : null;
-    this.cleaned = new CleanedTable(layout, clock);
+    this.cleaned = new CleanedTable(layout, timeWriter);
 
     cleaned.writeHeader(file);
     this.writing = output.inParallel(file::write);
     this.computing = output.inSequence(changeLog::kept);
-    this.doubtfulCodes =
+    this.looseSensorCodes =
         fields.all().stream()
             .map(field -> field.column().noSignal().stream().mapToDouble(code -> code).toArray())
             .toArray(double[][]::new);
@@ -97,7 +97,7 @@ final class CleanedRowSink implements ExternalSort.Sink, AutoCloseable {
   @Override
   public void add(Reading row) throws IOException {
     if (rows.size() > momentStart
-        && (samples
+        && (rowsAreSamples
             || !row.simultaneous(rows.getLast())
             || rows.size() - momentStart == MAX_ROWS_AT_A_TIME)) {
       endMoment();
@@ -146,7 +146,7 @@ final class CleanedRowSink implements ExternalSort.Sink, AutoCloseable {
     }
     for (int i = momentStart; i < rows.size(); i++) {
       pulseCodes.drop(rows.get(i));
-      check(rows.get(i));
+      logUnusualCells(rows.get(i));
     }
     Reading last = rows.getLast();
     var observation =
@@ -191,24 +191,24 @@ final class CleanedRowSink implements ExternalSort.Sink, AutoCloseable {
     rowCount = 0;
   }
 
-  private void check(Reading row) throws IOException {
+  private void logUnusualCells(Reading row) throws IOException {
     Cells cells = row.cells();
     boolean text = false;
     for (int i = 0; i < cells.size(); i++) {
-      for (double code : doubtfulCodes[cells.field(i)]) {
+      for (double code : looseSensorCodes[cells.field(i)]) {
         if (cells.value(i) == code) {
-          decideCode(row, i);
+          resolveLooseSensorCode(row, i);
         }
       }
       if (cells.state(i) != Cells.State.VALUE) {
-        note(row.line(), cells.get(i));
+        logCell(row.line(), cells.get(i));
         text |= cells.state(i) == Cells.State.NOT_A_NUMBER;
       }
     }
     damaged += text ? 1 : 0;
   }
 
-  private void decideCode(Reading row, int index) {
+  private void resolveLooseSensorCode(Reading row, int index) {
     Column column = fields.column(row.cells().field(index));
     boolean loose =
         cellsOfMoment().list().stream()
@@ -219,14 +219,14 @@ final class CleanedRowSink implements ExternalSort.Sink, AutoCloseable {
     if (loose) {
       row.cells().change(index, Cells.State.NO_SIGNAL);
     } else {
-      changeLog.tally(
+      changeLog.countForWarning(
           column.name() + ": kept, but may mean a loose sensor",
           row.line(),
           row.cells().get(index).written());
     }
   }
 
-  private void note(long line, Cells.Cell cell) throws IOException {
+  private void logCell(long line, Cells.Cell cell) throws IOException {
     Column column = fields.column(cell.field());
     String reason =
         switch (cell.state()) {
@@ -251,7 +251,7 @@ final class CleanedRowSink implements ExternalSort.Sink, AutoCloseable {
                   : "dropped, beyond the scale of the device";
         };
     if (!reason.isEmpty()) {
-      changeLog.value(
+      changeLog.logValueWithWarning(
           line, column.name(), reason, cell.text().isEmpty() ? cell.written() : cell.text());
     }
   }

@@ -24,21 +24,21 @@ final class CleanedTable {
 
   private final Header header;
   private final Fields fields;
-  private final TimeWriter clock;
+  private final TimeWriter timeWriter;
 
   /// The number of fields that come from ordinary columns. They have the lowest field indexes, and
   /// the fields of items follow.
   private final int columnFields;
 
-  CleanedTable(Layout layout, TimeWriter clock) {
+  CleanedTable(Layout layout, TimeWriter timeWriter) {
     this.header = layout.header();
     this.fields = layout.fields();
-    this.clock = clock;
+    this.timeWriter = timeWriter;
     this.columnFields = fields.ofColumns().values().stream().mapToInt(List::size).sum();
   }
 
   void writeHeader(OutputStream out) throws IOException {
-    CsvWriter csv = new CsvWriter(out).text(clock.hasCalendar() ? "Time" : "Time [s]");
+    CsvWriter csv = new CsvWriter(out).text(timeWriter.hasCalendar() ? "Time" : "Time [s]");
     Stream.concat(header.person().stream(), header.key().stream())
         .map(header.names()::get)
         .forEach(csv::text);
@@ -57,7 +57,7 @@ final class CleanedTable {
   byte[] format(List<Reading> rows, int count) throws IOException {
     var bytes = new ByteArrayOutputStream(48 * count);
     var csv = new CsvWriter(bytes);
-    TimeWriter times = clock.copy();
+    TimeWriter times = timeWriter.copy();
     for (Reading row : rows) {
       EvenRows following = row.following();
       if (following == null) {

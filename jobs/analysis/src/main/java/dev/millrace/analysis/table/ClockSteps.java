@@ -33,6 +33,7 @@ final class ClockSteps {
   /// A backward step is examined only if at least this many rows before and after it are in time
   /// order.
   private static final int MIN_RUN = 5;
+
   private static final int MIN_PROBES = 3;
   private static final int MAX_PROBES = 32;
   private static final int MAX_STEPS = 10_000;
@@ -40,7 +41,7 @@ final class ClockSteps {
   private static final int MAX_SERIES = 100_000;
 
   private final Fields fields;
-  private final boolean waves;
+  private final boolean hasWaveforms;
   private final Map<Reading.Series, SeriesState> states = new HashMap<>();
   private final List<Step> steps = new ArrayList<>();
   private Reading.@Nullable Series lastSeries;
@@ -48,9 +49,9 @@ final class ClockSteps {
 
   private static final class SeriesState {
     final List<Step> steps = new ArrayList<>();
-    @Nullable Step open;
+    @Nullable Step pendingStep;
     long lastMicros = Long.MIN_VALUE;
-    long run;
+    long rowsInOrder;
     long rows;
     long stepsBack;
   }
@@ -94,34 +95,34 @@ final class ClockSteps {
     }
   }
 
-  ClockSteps(Fields fields, boolean waves) {
+  ClockSteps(Fields fields, boolean hasWaveforms) {
     this.fields = fields;
-    this.waves = waves;
+    this.hasWaveforms = hasWaveforms;
   }
 
   /// Adds a row. Rows must be added in file order.
   void add(Reading row) {
     SeriesState state = state(row);
     if (row.micros() < state.lastMicros) {
-      boolean followed =
-          state.run >= MIN_RUN
+      boolean shouldExamine =
+          state.rowsInOrder >= MIN_RUN
               && steps.size() < MAX_STEPS
               && state.steps.size() < MAX_STEPS_OF_SERIES;
-      state.open = followed ? new Step(row.line(), state.lastMicros) : null;
+      state.pendingStep = shouldExamine ? new Step(row.line(), state.lastMicros) : null;
       state.stepsBack++;
-      state.run = 0;
+      state.rowsInOrder = 0;
     }
     state.lastMicros = row.micros();
     state.rows++;
-    state.run++;
-    Step step = state.open;
-    if (step != null && state.run <= MAX_PROBES) {
+    state.rowsInOrder++;
+    Step step = state.pendingStep;
+    if (step != null && state.rowsInOrder <= MAX_PROBES) {
       if (row.micros() <= step.fromMicros) {
         step.micros[step.probes] = row.micros();
         step.hashes[step.probes++] = hash(row);
         measured(row).forEach(cell -> step.fields.set(cell.field()));
       }
-      if (state.run == MIN_RUN && step.probes >= MIN_PROBES) {
+      if (state.rowsInOrder == MIN_RUN && step.probes >= MIN_PROBES) {
         state.steps.add(step);
         steps.add(step);
       }
@@ -130,13 +131,13 @@ final class ClockSteps {
 
   /// Accounts for a block of rows with increasing times that follow the last row added. Returns
   /// false if they must be added one at a time instead.
-  boolean skip(EvenRows rows) {
-    if (current.open != null && current.run < MAX_PROBES) {
+  boolean tryAddBlock(EvenRows rows) {
+    if (current.pendingStep != null && current.rowsInOrder < MAX_PROBES) {
       return false;
     }
     current.lastMicros = rows.micros(rows.count() - 1);
     current.rows += rows.count();
-    current.run += rows.count();
+    current.rowsInOrder += rows.count();
     return true;
   }
 
@@ -185,18 +186,18 @@ final class ClockSteps {
     });
     steps.removeIf(step -> !step.hasNewValues());
     for (Step step : steps) {
-      if (!waves && !step.repeatsTimes()) {
-        changeLog.tally(
+      if (!hasWaveforms && !step.repeatsTimes()) {
+        changeLog.countForWarning(
             "rows that go back between earlier ones are sorted by their times",
             step.line,
             clock.write(step.micros[0]));
       }
     }
-    steps.removeIf(step -> !waves && !step.repeatsTimes());
+    steps.removeIf(step -> !hasWaveforms && !step.repeatsTimes());
     Set<Step> setBack = Set.copyOf(steps);
     states.values().forEach(state -> state.steps.retainAll(setBack));
     for (Step step : steps) {
-      changeLog.value(
+      changeLog.logValueWithWarning(
           step.line,
           "time",
           "the clock steps back, and the rows after the step are kept with their times",
@@ -207,7 +208,7 @@ final class ClockSteps {
 
   /// Returns the row with its stretch number, which is how many times its series' clock was set
   /// back before it. Call this after [#decide].
-  Reading place(Reading row) {
+  Reading withStretchNumber(Reading row) {
     int stretch = 0;
     for (Step step : state(row).steps) {
       stretch += step.line <= row.line() ? 1 : 0;

@@ -37,24 +37,24 @@ final class Duplicates implements ExternalSort.Sink {
 
   private final String file;
   private final Layout layout;
-  private final TimeWriter clock;
+  private final TimeWriter timeWriter;
   private final RowChangeLog changeLog;
   private final boolean conflictFails;
   private final ExternalSort.Sink kept;
   private final Set<Integer> notCompared = new HashSet<>();
-  private final Map<Integer, Cell> known = new HashMap<>();
+  private final Map<Integer, Cell> keptCellsByField = new HashMap<>();
   private final Map<String, Long> lineOfText = new HashMap<>();
-  private @Nullable Reading first;
+  private @Nullable Reading firstRowOfKey;
 
   Duplicates(
       Layout layout,
-      TimeWriter clock,
+      TimeWriter timeWriter,
       RowChangeLog changeLog,
       boolean conflictFails,
       ExternalSort.Sink kept) {
     this.file = layout.table().file();
     this.layout = layout;
-    this.clock = clock;
+    this.timeWriter = timeWriter;
     this.changeLog = changeLog;
     this.conflictFails = conflictFails;
     this.kept = kept;
@@ -64,21 +64,21 @@ final class Duplicates implements ExternalSort.Sink {
 
   @Override
   public void add(Reading row) throws IOException {
-    Reading earlier = first;
+    Reading earlier = firstRowOfKey;
     if (earlier == null || !earlier.hasKeyOf(row)) {
-      begin(row);
+      beginNewKey(row);
       return;
     }
     if (!layout.header().wide() && row.cells().state(0) == State.TEXT) {
       addText(row, earlier);
       return;
     }
-    if (known.isEmpty()) {
-      earlier.cells().list().forEach(cell -> known.put(cell.field(), cell));
+    if (keptCellsByField.isEmpty()) {
+      earlier.cells().list().forEach(cell -> keptCellsByField.put(cell.field(), cell));
     }
     List<Cell> added = new ArrayList<>();
     for (Cell cell : row.cells().list()) {
-      Cell before = known.get(cell.field());
+      Cell before = keptCellsByField.get(cell.field());
       if (notCompared.contains(cell.field())) {
         continue;
       }
@@ -103,7 +103,7 @@ final class Duplicates implements ExternalSort.Sink {
           "only the values that line " + earlier.line() + " lacks are kept",
           text(row));
     }
-    added.forEach(cell -> known.put(cell.field(), cell));
+    added.forEach(cell -> keptCellsByField.put(cell.field(), cell));
     kept.add(new Reading(row.series(), row.stretch(), row.micros(), row.line(), Cells.of(added)));
   }
 
@@ -130,13 +130,13 @@ final class Duplicates implements ExternalSort.Sink {
 
   /// Keeps a waveform sample, even if it has the same time as the previous one.
   void addSample(Reading row) throws IOException {
-    if (first != null && first.hasKeyOf(row)) {
-      changeLog.tally(
+    if (firstRowOfKey != null && firstRowOfKey.hasKeyOf(row)) {
+      changeLog.countForWarning(
           "samples with the time of the one before are kept in the order of the file",
           row.line(),
-          clock.write(row.micros()));
+          timeWriter.write(row.micros()));
     }
-    begin(row);
+    beginNewKey(row);
   }
 
   void addDuplicate(Reading row, long equalLine) throws IOException {
@@ -148,9 +148,9 @@ final class Duplicates implements ExternalSort.Sink {
     return row.cells().list().stream().filter(cell -> !notCompared.contains(cell.field())).toList();
   }
 
-  private void begin(Reading row) throws IOException {
-    first = row;
-    known.clear();
+  private void beginNewKey(Reading row) throws IOException {
+    firstRowOfKey = row;
+    keptCellsByField.clear();
     lineOfText.clear();
     kept.add(row);
   }
@@ -165,7 +165,7 @@ final class Duplicates implements ExternalSort.Sink {
       changeLog.conflict(row.line(), earlier.line(), text(row));
       List<Cell> lost =
           row.cells().list().stream()
-              .filter(cell -> !cell.equals(known.get(cell.field())))
+              .filter(cell -> !cell.equals(keptCellsByField.get(cell.field())))
               .toList();
       changeLog.inspector.add(
           row.line(), List.of(new RejectedRowInspector.Guess(row.person(), Cells.of(lost))));
@@ -173,7 +173,7 @@ final class Duplicates implements ExternalSort.Sink {
   }
 
   private String text(Reading row) {
-    List<String> parts = new ArrayList<>(List.of(clock.write(row.micros())));
+    List<String> parts = new ArrayList<>(List.of(timeWriter.write(row.micros())));
     parts.addAll(row.labels());
     row.cells()
         .list()

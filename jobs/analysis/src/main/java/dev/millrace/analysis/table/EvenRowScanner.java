@@ -26,7 +26,7 @@ final class EvenRowScanner {
 
   private final TimeParser parser;
   private final int timeColumn;
-  private final char mark;
+  private final char decimalMark;
 
   /// The reader of each column that has exactly one field.
   private final @Nullable CellReader[] readers;
@@ -39,14 +39,15 @@ final class EvenRowScanner {
   private int size;
 
   // Within one minute of ISO 8601 times, only the seconds need to be parsed.
-  private @Nullable String minute;
+  private @Nullable String minutePrefix;
   private long minuteStamp;
   private long stamp;
 
-  EvenRowScanner(TimeParser parser, int timeColumn, char mark, @Nullable CellReader[] readers) {
+  EvenRowScanner(
+      TimeParser parser, int timeColumn, char decimalMark, @Nullable CellReader[] readers) {
     this.parser = parser;
     this.timeColumn = timeColumn;
-    this.mark = mark;
+    this.decimalMark = decimalMark;
     this.readers = readers;
     this.constants = new String[readers.length];
   }
@@ -103,7 +104,7 @@ final class EvenRowScanner {
       constants[column] = number || column == timeColumn ? null : line.written(column);
     }
     separator = line.text().charAt(line.written(0).length());
-    return next == cells.size() && separator != mark;
+    return next == cells.size() && separator != decimalMark;
   }
 
   private boolean read(String text) {
@@ -137,7 +138,7 @@ final class EvenRowScanner {
       scaled = 10 * scaled + text.charAt(at) - '0';
     }
     scaled *= EvenRows.SCALE;
-    if (at < limit && text.charAt(at) == mark) {
+    if (at < limit && text.charAt(at) == decimalMark) {
       for (long unit = EvenRows.SCALE / 10;
           ++at < limit && unit > 0 && isDigit(text.charAt(at));
           unit /= 10) {
@@ -152,10 +153,10 @@ final class EvenRowScanner {
   /// a valid time.
   private int readTime(String text, int from) {
     int end = from + ISO_CHARS;
-    if (minute != null
+    if (minutePrefix != null
         && end < text.length()
         && text.charAt(end) == separator
-        && text.startsWith(minute, from)
+        && text.startsWith(minutePrefix, from)
         && seconds(text, end) >= 0) {
       stamp = minuteStamp + STAMPS_PER_SECOND * seconds(text, end);
       return end;
@@ -168,7 +169,7 @@ final class EvenRowScanner {
       return -1;
     }
     if (end - from == ISO_CHARS && DateText.iso(time) == stamp >> 1 && seconds(text, end) > 0) {
-      minute = time.substring(0, ISO_CHARS - 2);
+      minutePrefix = time.substring(0, ISO_CHARS - 2);
       minuteStamp = stamp - STAMPS_PER_SECOND * seconds(text, end);
     }
     return end;

@@ -27,7 +27,7 @@ final class ExternalSort {
   /// If a row is out of order after at least this many ordered rows, it starts a new run directly
   /// instead of being buffered for sorting. This typically happens where the next person's rows
   /// begin.
-  private static final int LONG_STRETCH_ROWS = 4096;
+  private static final int MIN_ORDERED_ROWS = 4096;
 
   private final Comparator<Reading> order;
   private final Output output;
@@ -35,7 +35,7 @@ final class ExternalSort {
   private final List<Reading> batch = new ArrayList<>();
   private final List<Run> runs = new ArrayList<>();
   private long batchBytes;
-  private long rowsInOrder = LONG_STRETCH_ROWS;
+  private long rowsInOrder = MIN_ORDERED_ROWS;
 
   /// Receives readings in order.
   interface Sink {
@@ -58,7 +58,7 @@ final class ExternalSort {
     private ByteBuffer block = ByteBuffer.allocate(BLOCK_BYTES);
     private @Nullable DataInputStream in;
     private long count;
-    private long left;
+    private long readingsLeft;
 
     /// The reading that was written or read last.
     @Nullable Reading last;
@@ -69,10 +69,10 @@ final class ExternalSort {
 
     @Override
     public void add(Reading reading) throws IOException {
-      int most = reading.heapBytes();
-      if (block.remaining() < most) {
+      int maxBytes = reading.heapBytes();
+      if (block.remaining() < maxBytes) {
         writeBlock();
-        block = most > block.capacity() ? ByteBuffer.allocate(most) : block;
+        block = maxBytes > block.capacity() ? ByteBuffer.allocate(maxBytes) : block;
       }
       reading.write(block, last);
       count++;
@@ -94,19 +94,19 @@ final class ExternalSort {
       }
       block.limit(0);
       in = new DataInputStream(spool.read());
-      left = count;
+      readingsLeft = count;
     }
 
     /// Reads the next reading into `last`. False at the end.
     boolean advance() throws IOException {
-      if (in == null || left == 0) {
+      if (in == null || readingsLeft == 0) {
         return false;
       }
       if (!block.hasRemaining()) {
         in.readFully(block.array(), 0, block.clear().limit(in.readInt()).limit());
       }
       last = Reading.read(block, last);
-      left--;
+      readingsLeft--;
       return true;
     }
 
@@ -126,7 +126,7 @@ final class ExternalSort {
     // would have to copy them.
     boolean inOrder =
         batch.isEmpty() && !runs.isEmpty() && order.compare(runs.getLast().head(), reading) <= 0;
-    if (!inOrder && rowsInOrder >= LONG_STRETCH_ROWS) {
+    if (!inOrder && rowsInOrder >= MIN_ORDERED_ROWS) {
       mergeFullLevels();
       runs.add(new Run(0));
       rowsInOrder = 0;
@@ -232,7 +232,7 @@ final class ExternalSort {
     Run run = heads.poll();
     for (long done = 0; run != null; done++) {
       if (done % 128 == 0) {
-        output.check();
+        output.checkCancelled();
       }
       if (!emitHead(run, heads.peek(), sink)) {
         run = heads.poll();

@@ -12,7 +12,7 @@ import java.io.IOException;
 /// Passes a table column that holds an arterial blood pressure waveform to `ArterialWave` for
 /// analysis. Not thread-safe.
 record PressureColumn(int field, Timeline timeline, ArterialWave wave) implements Algorithm {
-  static boolean fits(Field field) {
+  static boolean isArterialPressure(Field field) {
     Column column = field.column();
     return column.numeric() && ArterialWave.isNamed(column.name(), column.unit().orElse(""));
   }

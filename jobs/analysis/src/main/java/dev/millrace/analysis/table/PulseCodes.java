@@ -15,16 +15,16 @@ final class PulseCodes {
   static final int MIN_RATE = 15;
 
   /// A rate from the other sensor is trusted as a real pulse only if it lies in this range.
-  private static final double MIN_WITNESS = 30;
+  private static final double MIN_TRUSTED_RATE = 30;
 
-  private static final double MAX_WITNESS = 220;
+  private static final double MAX_TRUSTED_RATE = 220;
 
   /// The maximum time between two rates that are compared, since the sensors may write their rows
   /// at different times.
-  private static final long FRESH_MICROS = 30_000_000;
+  private static final long MAX_SKEW_MICROS = 30_000_000;
 
   private final Fields fields;
-  private final int[] pulses;
+  private final int[] pulseFields;
 
   /// The latest value of each heart rate field in `pulses` (NaN if it was dropped), and the row
   /// that it came from.
@@ -35,9 +35,9 @@ final class PulseCodes {
   PulseCodes(Fields fields) {
     this.fields = fields;
     int[] found = fields.where(field -> isPulse(field.column()));
-    this.pulses = found.length > 1 ? found : new int[0];
-    this.rates = new double[pulses.length];
-    this.rows = new Reading[pulses.length];
+    this.pulseFields = found.length > 1 ? found : new int[0];
+    this.rates = new double[pulseFields.length];
+    this.rows = new Reading[pulseFields.length];
   }
 
   static boolean isPulse(Column column) {
@@ -46,8 +46,8 @@ final class PulseCodes {
 
   /// Records the rates in a row. Call this for all rows with the same time before calling [#drop].
   void add(Reading row) {
-    for (int i = 0; pulses.length > 0 && i < row.cells().size(); i++) {
-      int pulse = Arrays.binarySearch(pulses, row.cells().field(i));
+    for (int i = 0; pulseFields.length > 0 && i < row.cells().size(); i++) {
+      int pulse = Arrays.binarySearch(pulseFields, row.cells().field(i));
       if (pulse >= 0) {
         rates[pulse] = row.cells().value(i);
         rows[pulse] = row;
@@ -60,9 +60,9 @@ final class PulseCodes {
   /// than a factor of two.
   void drop(Reading row) {
     Cells cells = row.cells();
-    for (int i = 0; pulses.length > 0 && i < cells.size(); i++) {
+    for (int i = 0; pulseFields.length > 0 && i < cells.size(); i++) {
       if (cells.state(i) == Cells.State.VALUE
-          && Arrays.binarySearch(pulses, cells.field(i)) >= 0
+          && Arrays.binarySearch(pulseFields, cells.field(i)) >= 0
           && (cells.value(i) < MIN_RATE
               || fields.column(cells.field(i)).noSignal().contains(cells.value(i)))
           && isContradicted(row, cells.value(i))) {
@@ -72,13 +72,13 @@ final class PulseCodes {
   }
 
   private boolean isContradicted(Reading row, double rate) {
-    for (int i = 0; i < pulses.length; i++) {
+    for (int i = 0; i < pulseFields.length; i++) {
       Reading other = rows[i];
       if (other != null
           && other.person().equals(row.person())
-          && Math.abs(row.micros() - other.micros()) <= FRESH_MICROS
-          && rates[i] >= MIN_WITNESS
-          && rates[i] <= MAX_WITNESS
+          && Math.abs(row.micros() - other.micros()) <= MAX_SKEW_MICROS
+          && rates[i] >= MIN_TRUSTED_RATE
+          && rates[i] <= MAX_TRUSTED_RATE
           && Math.max(rate, rates[i]) > 2 * Math.min(rate, rates[i])) {
         return true;
       }

@@ -87,10 +87,10 @@ record Reading(
 
   /// Serializes this reading, using at most [#heapBytes] bytes.
   ///
-  /// @param before the previously written reading. If it has the same series, the series is not
+  /// @param previous the previously written reading. If it has the same series, the series is not
   ///   repeated
-  void write(ByteBuffer out, @Nullable Reading before) {
-    if (before != null && stretch == before.stretch && series.equals(before.series)) {
+  void write(ByteBuffer out, @Nullable Reading previous) {
+    if (previous != null && stretch == previous.stretch && series.equals(previous.series)) {
       out.putShort(SAME_SERIES);
     } else {
       out.putShort((short) labels().size()).putInt(stretch);
@@ -104,12 +104,12 @@ record Reading(
     }
   }
 
-  static Reading read(ByteBuffer in, @Nullable Reading before) {
+  static Reading read(ByteBuffer in, @Nullable Reading previous) {
     int labelCount = in.getShort();
-    if (before != null && labelCount == SAME_SERIES) {
+    if (previous != null && labelCount == SAME_SERIES) {
       return new Reading(
-          before.series,
-          before.stretch,
+          previous.series,
+          previous.stretch,
           in.getLong(),
           in.getLong(),
           Cells.read(in),

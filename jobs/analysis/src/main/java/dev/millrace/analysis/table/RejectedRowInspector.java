@@ -39,10 +39,10 @@ final class RejectedRowInspector {
   /// Adds a rejected row. Only the interpretations that yield the most plausible values are
   /// considered.
   void add(long line, List<Guess> guesses) {
-    long most = guesses.stream().mapToLong(this::possibleValues).max().orElse(0);
+    long most = guesses.stream().mapToLong(this::countPlausibleValues).max().orElse(0);
     for (Guess guess : guesses) {
       String values =
-          possibleValues(guess) < most
+          countPlausibleValues(guess) < most
               ? ""
               : guess.cells.list().stream()
                   .filter(this::isAbnormal)
@@ -64,7 +64,7 @@ final class RejectedRowInspector {
     }
   }
 
-  private long possibleValues(Guess guess) {
+  private long countPlausibleValues(Guess guess) {
     return IntStream.range(0, guess.cells.size())
         .filter(i -> !Double.isNaN(guess.cells.value(i)))
         .count();

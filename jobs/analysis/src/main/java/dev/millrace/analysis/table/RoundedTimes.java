@@ -53,20 +53,20 @@ final class RoundedTimes implements ExternalSort.Sink {
   }
 
   private final SampleClock clock;
-  private final boolean even;
+  private final boolean steadyRate;
   private final Duplicates duplicates;
-  private final List<Entry> stamp = new ArrayList<>();
+  private final List<Entry> rowsOfTimestamp = new ArrayList<>();
   private final List<Entry> waiting = new ArrayList<>();
-  private final Deque<Entry> doubtful = new ArrayDeque<>();
+  private final Deque<Entry> possibleDuplicates = new ArrayDeque<>();
   private long waitingBytes;
   private long stepMicros;
   private double surplus;
   private int ties;
 
-  /// @param even whether the sampling rate is steady. If not, only rows from a different part of
-  ///   the file count as duplicates
-  RoundedTimes(SampleClock clock, boolean even, Duplicates duplicates) {
-    this.even = even;
+  /// @param steadyRate whether the sampling rate is steady. If not, only rows from a different part
+  ///   of the file count as duplicates
+  RoundedTimes(SampleClock clock, boolean steadyRate, Duplicates duplicates) {
+    this.steadyRate = steadyRate;
     this.clock = clock;
     this.duplicates = duplicates;
     this.stepMicros = clock.stepMicros();
@@ -74,49 +74,50 @@ final class RoundedTimes implements ExternalSort.Sink {
 
   @Override
   public void add(Reading row) throws IOException {
-    if (!stamp.isEmpty()) {
-      Reading last = stamp.getLast().row;
+    if (!rowsOfTimestamp.isEmpty()) {
+      Reading last = rowsOfTimestamp.getLast().row;
       if (!last.labels().equals(row.labels()) || last.stretch() != row.stretch()) {
         finish();
       } else if (last.micros() != row.micros()) {
         long step = row.micros() - last.micros();
-        endStamp(clock.isGap(step, stepMicros, stamp.size()) ? stepMicros : step);
+        endStamp(clock.isGap(step, stepMicros, rowsOfTimestamp.size()) ? stepMicros : step);
       } else if (waitingBytes > 2 * MAX_WAITING_BYTES) {
         finish();
       }
     }
-    stamp.add(new Entry(row));
+    rowsOfTimestamp.add(new Entry(row));
     waitingBytes += row.heapBytes();
   }
 
   /// Decides and emits all pending rows.
   void finish() throws IOException {
-    if (!stamp.isEmpty()) {
+    if (!rowsOfTimestamp.isEmpty()) {
       ties = MAX_TIES;
       endStamp(stepMicros);
     }
-    release();
+    emitWaitingRows();
     surplus = 0;
   }
 
   private void endStamp(long nextStepMicros) throws IOException {
     double fitting = clock.samples(stepMicros + nextStepMicros) / 2;
     stepMicros = nextStepMicros;
-    if (even && Math.abs(fitting - 1) < 0.001) {
-      stamp.forEach(entry -> entry.verdict = Verdict.BY_KEY);
+    if (steadyRate && Math.abs(fitting - 1) < 0.001) {
+      rowsOfTimestamp.forEach(entry -> entry.verdict = Verdict.BY_KEY);
     } else {
-      surplus += (stamp.size() == 1 ? 1 : markEqualRows()) - fitting;
+      surplus += (rowsOfTimestamp.size() == 1 ? 1 : markEqualRows()) - fitting;
     }
-    waiting.addAll(stamp);
-    stamp.clear();
+    waiting.addAll(rowsOfTimestamp);
+    rowsOfTimestamp.clear();
     ties = surplus > 1 - TOLERANCE ? ties + 1 : 0;
-    while (!doubtful.isEmpty() && surplus > 1 + (ties > MAX_TIES ? -TOLERANCE : TOLERANCE)) {
-      doubtful.removeLast().verdict = Verdict.DUPLICATE;
+    while (!possibleDuplicates.isEmpty()
+        && surplus > 1 + (ties > MAX_TIES ? -TOLERANCE : TOLERANCE)) {
+      possibleDuplicates.removeLast().verdict = Verdict.DUPLICATE;
       surplus--;
     }
     surplus = Math.clamp(surplus, 0, 1);
-    if (doubtful.isEmpty() || surplus < TOLERANCE || waitingBytes > MAX_WAITING_BYTES) {
-      release();
+    if (possibleDuplicates.isEmpty() || surplus < TOLERANCE || waitingBytes > MAX_WAITING_BYTES) {
+      emitWaitingRows();
     }
   }
 
@@ -125,10 +126,10 @@ final class RoundedTimes implements ExternalSort.Sink {
   /// Returns the number of rows that may still be samples.
   private int markEqualRows() {
     Map<List<Cells.Cell>, Long> lines = new HashMap<>();
-    long lastLine = stamp.getFirst().row.line();
+    long lastLine = rowsOfTimestamp.getFirst().row.line();
     boolean far = false;
     int samples = 0;
-    for (Entry entry : stamp) {
+    for (Entry entry : rowsOfTimestamp) {
       far |= entry.row.line() - lastLine > NEAR_LINES;
       lastLine = entry.row.line();
       Long equal = lines.put(duplicates.compared(entry.row), lastLine);
@@ -138,8 +139,8 @@ final class RoundedTimes implements ExternalSort.Sink {
           entry.verdict = Verdict.DUPLICATE;
           continue;
         }
-        if (even) {
-          doubtful.add(entry);
+        if (steadyRate) {
+          possibleDuplicates.add(entry);
         }
       }
       samples++;
@@ -147,7 +148,7 @@ final class RoundedTimes implements ExternalSort.Sink {
     return samples;
   }
 
-  private void release() throws IOException {
+  private void emitWaitingRows() throws IOException {
     for (Entry entry : waiting) {
       switch (entry.verdict) {
         case SAMPLE -> duplicates.addSample(entry.row);
@@ -156,7 +157,7 @@ final class RoundedTimes implements ExternalSort.Sink {
       }
     }
     waiting.clear();
-    doubtful.clear();
+    possibleDuplicates.clear();
     waitingBytes = 0;
   }
 }

@@ -62,12 +62,13 @@ final class RowChangeLog {
   void conflict(long line, long keptLine, String text) throws IOException {
     conflicts++;
     rejects.number(line).text("conflict with line " + keptLine).text(text).endRow();
-    tally("rows rejected: conflict, another row has the same key and other values", line, text);
+    countForWarning(
+        "rows rejected: conflict, another row has the same key and other values", line, text);
   }
 
   private void rejected(long line, String reason, String text) throws IOException {
     rejects.number(line).text(reason).text(text).endRow();
-    tally("rows rejected: " + reason, line, text);
+    countForWarning("rows rejected: " + reason, line, text);
   }
 
   void duplicate(long line, long keptLine, String text) throws IOException {
@@ -77,9 +78,10 @@ final class RowChangeLog {
 
   /// Logs a changed or suspicious value in `changes.csv`, and counts it towards a warning in the
   /// report.
-  void value(long line, String column, String reason, String text) throws IOException {
+  void logValueWithWarning(long line, String column, String reason, String text)
+      throws IOException {
     note(line, column, reason, text);
-    tally(column + ": " + reason, line, text);
+    countForWarning(column + ": " + reason, line, text);
   }
 
   /// Logs an entry in `changes.csv` without raising a warning.
@@ -87,7 +89,7 @@ final class RowChangeLog {
     changes.number(line).text(column).text(reason).text(text).endRow();
   }
 
-  void tally(String what, long line, String text) {
+  void countForWarning(String what, long line, String text) {
     Tally before = tallies.get(what);
     long count = before == null ? 1 : before.count() + 1;
     tallies.put(

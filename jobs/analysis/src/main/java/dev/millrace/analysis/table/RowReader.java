@@ -64,7 +64,7 @@ final class RowReader {
   private final TimeParser parser;
   private final int[] labelColumns;
   private final int[] columns;
-  private final char mark;
+  private final char decimalMark;
   private final boolean linearClock;
   private final CellReader[][] ofColumns;
   private final Map<Header.Item, CellReader[]> ofItems = new HashMap<>();
@@ -81,7 +81,7 @@ final class RowReader {
             .mapToInt(column -> column)
             .toArray();
     this.columns = fields.ofColumns().keySet().stream().mapToInt(column -> column).toArray();
-    this.mark = timing.clock().mark();
+    this.decimalMark = timing.clock().mark();
     this.linearClock =
         parser.isLinear()
             && time.columns().size() == 1
@@ -109,9 +109,9 @@ final class RowReader {
 
   /// Parses and validates rows.
   ///
-  /// @param together whether evenly spaced rows may be returned as one [Continued] block
-  List<Outcome> read(List<Table.Row> rows, boolean together) {
-    EvenRowScanner scanner = together && linearClock && header.wide() ? scanner() : null;
+  /// @param allowBlocks whether evenly spaced rows may be returned as one [Continued] block
+  List<Outcome> read(List<Table.Row> rows, boolean allowBlocks) {
+    EvenRowScanner scanner = allowBlocks && linearClock && header.wide() ? scanner() : null;
     List<Outcome> outcomes = new ArrayList<>();
     Reading.Series last = null;
     int misses = 0;
@@ -142,7 +142,7 @@ final class RowReader {
     for (int i = 0; i < columns.length; i++) {
       readers[columns[i]] = ofColumns[i].length == 1 ? ofColumns[i][0] : null;
     }
-    return new EvenRowScanner(parser, time.columns().getFirst(), mark, readers);
+    return new EvenRowScanner(parser, time.columns().getFirst(), decimalMark, readers);
   }
 
   private Outcome read(Table.Row row, Reading.@Nullable Series last) {
@@ -154,7 +154,7 @@ final class RowReader {
     if (texts == null) {
       return new Rejected(row, (row.tooLong() ? "more" : "fewer") + " cells than the header");
     }
-    Reading.Series series = last != null && continues(last, texts) ? last : series(texts);
+    Reading.Series series = last != null && isSameSeries(last, texts) ? last : series(texts);
     if (series == null) {
       return new Rejected(row, "no person");
     }
@@ -216,24 +216,26 @@ final class RowReader {
     int surplus = written.size() - header.names().size();
     int last = surplus == 0 ? 0 : Math.min(written.size(), header.names().size());
     List<RejectedRowInspector.Guess> guesses = new ArrayList<>();
-    for (int place = last; place >= 0; place -= 1 + last / MAX_GUESSES) {
+    for (int mismatchPosition = last;
+        mismatchPosition >= 0;
+        mismatchPosition -= 1 + last / MAX_GUESSES) {
       List<String> texts = new ArrayList<>(written);
       if (surplus > 0) {
-        texts.subList(place, place + surplus).clear();
+        texts.subList(mismatchPosition, mismatchPosition + surplus).clear();
       } else {
-        texts.addAll(place, Collections.nCopies(-surplus, ""));
+        texts.addAll(mismatchPosition, Collections.nCopies(-surplus, ""));
       }
       Cells cells = cells(texts);
       Reading.Series series = series(texts);
       // Don't let the time of a short row be mistaken for a value.
-      if (cells != null && (place == last || !time.text(texts).isEmpty())) {
+      if (cells != null && (mismatchPosition == last || !time.text(texts).isEmpty())) {
         guesses.add(new RejectedRowInspector.Guess(series == null ? "" : series.person(), cells));
       }
     }
     return guesses;
   }
 
-  private boolean continues(Reading.Series series, List<String> texts) {
+  private boolean isSameSeries(Reading.Series series, List<String> texts) {
     for (int i = 0; i < labelColumns.length; i++) {
       if (!PlainCells.has(texts, labelColumns[i], series.labels().get(i))) {
         return false;

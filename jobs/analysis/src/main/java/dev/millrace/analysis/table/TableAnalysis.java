@@ -64,7 +64,7 @@ public final class TableAnalysis {
   private long evenMicros;
 
   private TableAnalysis(Layout layout, Output output, Findings findings) throws IOException {
-    layout.check();
+    layout.requireAnalysable();
     this.file = layout.table().file();
     this.layout = layout;
     this.timing = layout.timing().orElseThrow();
@@ -79,7 +79,7 @@ public final class TableAnalysis {
     this.changeLog = new RowChangeLog(output, layout.fields());
     this.reader = new RowReader(layout);
     this.clock = new TimeReader(file, timing.clock());
-    this.steps = new ClockSteps(layout.fields(), layout.fast());
+    this.steps = new ClockSteps(layout.fields(), layout.hasWaveformRate());
     this.sort = newSort();
   }
 
@@ -97,14 +97,15 @@ public final class TableAnalysis {
       Findings findings,
       Function<String, OutputStream> cleanedFile)
       throws IOException {
-    Layout layout = Layout.detect(file, table, template, Layout.Depth.COMPLETE, output::check);
+    Layout layout =
+        Layout.detect(file, table, template, Layout.Depth.COMPLETE, output::checkCancelled);
     var analysis = new TableAnalysis(layout, output, findings);
     try {
       analysis.read();
     } catch (Table.MoreColumns _) {
       analysis.sort.discard();
       output.files().keySet().removeAll(RowChangeLog.FILES);
-      analysis = new TableAnalysis(layout.withAllColumns(output::check), output, findings);
+      analysis = new TableAnalysis(layout.withAllColumns(output::checkCancelled), output, findings);
       analysis.read();
     }
     analysis.analyse(cleanedFile);
@@ -112,32 +113,34 @@ public final class TableAnalysis {
 
   private ExternalSort newSort() {
     return new ExternalSort(
-        Reading.order(conflict == Template.Conflict.LAST && !hasSamples()), output, SORT_BYTES);
+        Reading.order(conflict == Template.Conflict.LAST && !samplesShareTimestamps()),
+        output,
+        SORT_BYTES);
   }
 
   /// Whether rows with the same time are successive samples, because the clock is coarser than the
   /// sampling rate.
-  private boolean hasSamples() {
-    return layout.fast()
-        || intervals().isPresent()
+  private boolean samplesShareTimestamps() {
+    return layout.hasWaveformRate()
+        || rrIntervalField().isPresent()
         || (conflict == Template.Conflict.FIRST && timing.sampling().shared() > 0.5);
   }
 
-  private OptionalInt intervals() {
+  private OptionalInt rrIntervalField() {
     return IntStream.of(layout.fields().where(field -> field.use().intervals())).findFirst();
   }
 
   private void read() throws IOException {
 
-    boolean together = !hasSamples();
-    try (Table.Cursor rows = layout.table().open(output::check);
-        OrderedWork<List<RowReader.Outcome>> work = output.inParallel(this::take)) {
+    boolean allowBlocks = !samplesShareTimestamps();
+    try (Table.Cursor rows = layout.table().open(output::checkCancelled);
+        OrderedWork<List<RowReader.Outcome>> work = output.inParallel(this::addToSort)) {
       while (true) {
         List<Table.Row> block = nextBlock(rows);
         if (block.isEmpty()) {
           break;
         }
-        work.add(() -> reader.read(block, together));
+        work.add(() -> reader.read(block, allowBlocks));
       }
       work.finish();
     }
@@ -153,7 +156,7 @@ public final class TableAnalysis {
     return block;
   }
 
-  private void take(List<RowReader.Outcome> outcomes) throws IOException {
+  private void addToSort(List<RowReader.Outcome> outcomes) throws IOException {
     for (RowReader.Outcome outcome : outcomes) {
       switch (outcome) {
         case RowReader.Valid row -> {
@@ -162,7 +165,7 @@ public final class TableAnalysis {
             sort.add(reading);
           }
         }
-        case RowReader.Continued rows -> take(rows);
+        case RowReader.Continued rows -> addToSort(rows);
         case RowReader.TitleOrHeader(Rows.Line line) -> {
           lastLine = line.number();
           changeLog.note(line.number(), "", "title or header", line.text());
@@ -178,12 +181,12 @@ public final class TableAnalysis {
     }
   }
 
-  private void take(RowReader.Continued rows) throws IOException {
+  private void addToSort(RowReader.Continued rows) throws IOException {
     Reading first = accept(rows.first());
     if (first != null) {
       EvenRows following = rows.following().after(first.micros());
       if (!timing.sampling().isGap(following.stepMicros(), timing.sampling().stepMicros(), 1)
-          && steps.skip(following)) {
+          && steps.tryAddBlock(following)) {
         int count = following.count();
         previous = first.follower(following, count - 1);
         lastLine += count;
@@ -199,7 +202,7 @@ public final class TableAnalysis {
       }
       sort.add(first);
     }
-    take(reader.read(rows.rows(), false));
+    addToSort(reader.read(rows.rows(), false));
   }
 
   /// Resolves a row's time and converts the row to a [Reading]. Returns null if the row is rejected
@@ -213,7 +216,7 @@ public final class TableAnalysis {
       return null;
     }
     if (row.text().indexOf('\uFFFD') >= 0) {
-      changeLog.value(
+      changeLog.logValueWithWarning(
           row.line(),
           "text",
           "bytes of another encoding were replaced: set dialect.encoding",
@@ -222,7 +225,7 @@ public final class TableAnalysis {
     if (timing.clock().basis() == RowClock.Basis.ROWS
         && firstPerson != null
         && row.line() > lastLine + 1) {
-      changeLog.tally("empty rows before a sample take no time", row.line(), row.text());
+      changeLog.countForWarning("empty rows before a sample take no time", row.line(), row.text());
     }
     lastLine = row.line();
     var reading = new Reading(row.series(), 0, micros, row.line(), row.cells());
@@ -230,14 +233,14 @@ public final class TableAnalysis {
     firstPerson = firstPerson == null ? reading.person() : firstPerson;
     severalPersons = severalPersons || !firstPerson.equals(reading.person());
     if (previous != null) {
-      follow(previous, reading);
+      recordStep(previous, reading);
     }
     previous = reading;
     steps.add(reading);
     return reading;
   }
 
-  private void follow(Reading before, Reading row) {
+  private void recordStep(Reading before, Reading row) {
     long step = row.micros() - before.micros();
     if (step > 0 && !timing.sampling().isGap(step, timing.sampling().stepMicros(), 1)) {
       evenSteps++;
@@ -299,7 +302,7 @@ public final class TableAnalysis {
     if (conflict == Template.Conflict.FIRST && steps.decide(sort, changeLog, clock.writer())) {
       ExternalSort byTime = sort;
       sort = newSort();
-      byTime.finish(row -> sort.add(steps.place(row)));
+      byTime.finish(row -> sort.add(steps.withStretchNumber(row)));
     }
   }
 
@@ -308,14 +311,22 @@ public final class TableAnalysis {
   private long clean(OutputStream cleaned) throws IOException {
     try (var kept =
         new CleanedRowSink(
-            layout, clock.writer(), changeLog, output, algorithms(), hasSamples(), cleaned)) {
+            layout,
+            clock.writer(),
+            changeLog,
+            output,
+            algorithms(),
+            samplesShareTimestamps(),
+            cleaned)) {
       var duplicates =
           new Duplicates(
               layout, clock.writer(), changeLog, conflict == Template.Conflict.FAIL, kept);
-      if (hasSamples() && timing.clock().basis() == RowClock.Basis.TIMES) {
+      if (samplesShareTimestamps() && timing.clock().basis() == RowClock.Basis.TIMES) {
         var rounded =
             new RoundedTimes(
-                timing.sampling(), layout.fast() && timing.sampling().steady(), duplicates);
+                timing.sampling(),
+                layout.hasWaveformRate() && timing.sampling().steady(),
+                duplicates);
         sort.finish(rounded);
         rounded.finish();
       } else {
@@ -339,7 +350,8 @@ public final class TableAnalysis {
             times.hasCalendar()
                     || waves
                     || layout.hasBeatTimes()
-                    || (intervals().isPresent() && timing.clock().basis() == RowClock.Basis.TIMES)
+                    || (rrIntervalField().isPresent()
+                        && timing.clock().basis() == RowClock.Basis.TIMES)
                 ? earliest
                 : 0,
             times::write);
@@ -353,11 +365,12 @@ public final class TableAnalysis {
               output,
               findings));
     }
-    if ((intervals().isPresent() || layout.hasBeatTimes()) && severalPersons) {
+    if ((rrIntervalField().isPresent() || layout.hasBeatTimes()) && severalPersons) {
       findings.warn(
           "the RR intervals give no variability, because they are of several persons: save one file for each");
-    } else if (intervals().isPresent()) {
-      algorithms.add(new IntervalTable(layout, intervals().getAsInt(), timeline, output, findings));
+    } else if (rrIntervalField().isPresent()) {
+      algorithms.add(
+          new IntervalTable(layout, rrIntervalField().getAsInt(), timeline, output, findings));
     } else if (layout.hasBeatTimes()) {
       algorithms.add(new BeatTimes(layout.template(), timeline, output, findings));
     }
@@ -373,7 +386,7 @@ public final class TableAnalysis {
     }
     double hertz = timing.sampling().perSecond();
     if (hertz >= ArterialWave.MIN_HERTZ && !severalPersons) {
-      for (int field : fields.where(PressureColumn::fits)) {
+      for (int field : fields.where(PressureColumn::isArterialPressure)) {
         algorithms.add(
             new PressureColumn(
                 field,

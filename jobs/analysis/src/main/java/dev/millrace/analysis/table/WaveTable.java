@@ -48,11 +48,11 @@ final class WaveTable implements Algorithm {
   private long rowsOfLastTime;
   private long stepMicros;
 
-  /// @param clock formats seconds since the first row as a time in the table's format
+  /// @param timeFormatter formats seconds since the first row as a time in the table's format
   WaveTable(
       Layout layout,
       SampleClock sampling,
-      DoubleFunction<String> clock,
+      DoubleFunction<String> timeFormatter,
       Output output,
       Findings findings)
       throws IOException {
@@ -81,7 +81,7 @@ final class WaveTable implements Algorithm {
             : new EcgAnalysis(
                 columns.stream().limit(leads.length).map(Column::name).toList(),
                 sampling.perSecond(),
-                clock,
+                timeFormatter,
                 layout.template(),
                 output,
                 findings);
@@ -123,11 +123,11 @@ final class WaveTable implements Algorithm {
       System.arraycopy(values, 0, leads, 0, leads.length);
       ecg.add(leads);
     }
-    draw();
+    addToCharts();
     samples++;
   }
 
-  private void draw() throws IOException {
+  private void addToCharts() throws IOException {
     for (int i = 0; i < charts.size(); i++) {
       charts.get(i).add(samples / sampling.perSecond(), values[i]);
     }
@@ -138,16 +138,16 @@ final class WaveTable implements Algorithm {
       stepMicros = micros > 0 ? micros : stepMicros;
       return;
     }
-    double lacking = Math.rint(sampling.samples(micros)) - rowsOfLastTime;
-    if (micros < MIN_GAP_MICROS || lacking < 1) {
+    double missingSamples = Math.rint(sampling.samples(micros)) - rowsOfLastTime;
+    if (micros < MIN_GAP_MICROS || missingSamples < 1) {
       return;
     }
     if (ecg != null) {
-      ecg.skip((long) lacking);
+      ecg.skip((long) missingSamples);
     }
     Arrays.fill(values, Double.NaN);
-    draw();
-    samples += (long) lacking;
+    addToCharts();
+    samples += (long) missingSamples;
   }
 
   @Override

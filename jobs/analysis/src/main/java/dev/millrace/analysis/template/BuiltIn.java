@@ -21,8 +21,8 @@ public final class BuiltIn {
   static final List<Template> KNOWN_BY_NAME =
       List.of(
           STANDARD,
-          only("vitals"),
-          only("ecg"),
+          withFixedAlgorithm("vitals"),
+          withFixedAlgorithm("ecg"),
           of(Template.Setting.SLEEP, 100, 24),
           of(Template.Setting.DAILY_LIFE, 140, 40));
 
@@ -58,7 +58,7 @@ public final class BuiltIn {
 
   /// Returns the template for a job argument written by [TemplateJson#argument], which is either a
   /// built-in name or JSON. Fails with `INVALID_ARGUMENT` if it is neither.
-  public static Template orJson(String nameOrJson) {
+  public static Template fromNameOrJson(String nameOrJson) {
     return named(nameOrJson).orElseGet(() -> TemplateJson.parse(nameOrJson));
   }
 
@@ -78,7 +78,7 @@ public final class BuiltIn {
             .orElse("");
   }
 
-  private static Template only(String algorithm) {
+  private static Template withFixedAlgorithm(String algorithm) {
     return STANDARD.answer("name", algorithm).answer("algorithm.name", algorithm);
   }
 

@@ -5,7 +5,7 @@ package dev.millrace.analysis.template;
 ///
 /// @param match a file name, or the end of a path. `*` matches any characters
 public record FileAnswer(String match, String setting, String value) {
-  public boolean holdsFor(String path) {
+  public boolean appliesTo(String path) {
     String[] parts = ("/" + match).split("\\*", -1);
     String text = "/" + path;
     if (!text.endsWith(parts[parts.length - 1])) {

@@ -57,7 +57,7 @@ public record NameWords(Set<Term> terms, boolean understood) {
   private static final int MAX_CHARS = 200;
   private static final int LONGEST_WORD = 16;
   private static final Pattern WORD = Pattern.compile("[\\p{L}\\p{N}]+");
-  private static final Pattern HUMP =
+  private static final Pattern CAMEL_CASE_BOUNDARY =
       Pattern.compile("(?<=[\\p{Ll}\\d])(?=\\p{Lu}(?!2))|(?<=\\p{Lu})(?=\\p{Lu}\\p{Ll})");
   private static final Pattern IGNORED =
       Pattern.compile("(?i)\\p{M}|room(?=[ _-]?air)|(?:/|per[ _]?)min(?:ute)?|(?<=\\br)-(?=r\\b)");
@@ -98,7 +98,7 @@ public record NameWords(Set<Term> terms, boolean understood) {
     boolean understood = true;
     for (Matcher word = WORD.matcher(text); word.find(); ) {
       if (!segment(word.group(), terms)) {
-        for (String part : HUMP.split(word.group(), -1)) {
+        for (String part : CAMEL_CASE_BOUNDARY.split(word.group(), -1)) {
           understood &= segment(part, terms);
         }
       }
@@ -161,10 +161,10 @@ public record NameWords(Set<Term> terms, boolean understood) {
         || (has(Term.BREATH) && has(Term.PRESSURE, Term.SUPPLY))) {
       return Optional.empty();
     }
-    return pressure().or(this::rate).or(this::other);
+    return pressureSign().or(this::rateSign).or(this::otherSign);
   }
 
-  private Optional<String> pressure() {
+  private Optional<String> pressureSign() {
     if (has(Term.SYSTOLIC, Term.DIASTOLIC)) {
       return Optional.of(pressurePrefix() + (has(Term.SYSTOLIC) ? "Sys" : "Dias"));
     }
@@ -172,7 +172,7 @@ public record NameWords(Set<Term> terms, boolean understood) {
         has(Term.MEAN_PRESSURE) || (has(Term.MEAN) && namesPressure()), pressurePrefix() + "Mean");
   }
 
-  private Optional<String> rate() {
+  private Optional<String> rateSign() {
     boolean oximetry = has(Term.OXIMETRY) && !has(Term.RATE, Term.BPM);
     return when(has(Term.BREATH) || (has(Term.RR) && !has(Term.HEART_RATE)), "RESP")
         .or(() ->
@@ -185,7 +185,7 @@ public record NameWords(Set<Term> terms, boolean understood) {
                 "HR"));
   }
 
-  private Optional<String> other() {
+  private Optional<String> otherSign() {
     return when(
             has(Term.SATURATION, Term.OXIMETRY)
                 || (has(Term.OXYGEN) && has(Term.LEVEL, Term.BLOOD) && !has(Term.PRESSURE)),

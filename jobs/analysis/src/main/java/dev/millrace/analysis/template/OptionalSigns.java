@@ -33,7 +33,7 @@ public final class OptionalSigns {
   static Optional<Column> named(String sign) {
     return sign.equals(Template.BEATS) || sign.equalsIgnoreCase(INTERVALS)
         ? Optional.of(Column.plain(INTERVALS, Optional.empty(), Column.Type.NUMBER))
-        : LIMITS.listed(sign);
+        : LIMITS.findByNameOrAlias(sign);
   }
 
   /// Returns a vital sign's rules with the limits converted to the file's unit, or empty if the

@@ -122,16 +122,16 @@ public record Template(
   /// Returns the template's column for a name that appears in a file. The name is first compared
   /// with the columns' names and aliases, and otherwise interpreted by [NameWords].
   public Optional<Column> column(String nameInFile) {
-    return listed(nameInFile)
+    return findByNameOrAlias(nameInFile)
         .or(() ->
             Optional.of(NameWords.of(nameInFile))
                 .filter(NameWords::understood)
                 .flatMap(NameWords::sign)
-                .flatMap(this::listed));
+                .flatMap(this::findByNameOrAlias));
   }
 
   /// The column that has this name or alias.
-  public Optional<Column> listed(String nameInFile) {
+  public Optional<Column> findByNameOrAlias(String nameInFile) {
     String folded = Column.fold(nameInFile);
     return columns.stream()
         .filter(column -> Column.fold(column.name()).equals(folded))
@@ -165,7 +165,7 @@ public record Template(
   public Template forFile(String path) {
     Template own = withFiles(List.of());
     for (FileAnswer answer : files.orElse(List.of())) {
-      own = answer.holdsFor(path) ? own.answer(answer.setting(), answer.value()) : own;
+      own = answer.appliesTo(path) ? own.answer(answer.setting(), answer.value()) : own;
     }
     return own;
   }

@@ -33,7 +33,7 @@ public final class TemplateJson {
   public static final int MAX_BYTES = 64 * 1024;
 
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,63}");
-  private static final String SEE = "see the reference in docs/analysis.md";
+  private static final String SEE_REFERENCE = "see the reference in docs/analysis.md";
 
   private TemplateJson() {}
 
@@ -48,7 +48,7 @@ public final class TemplateJson {
     } catch (IOException e) {
       throw unreadable(e);
     }
-    check(template);
+    validate(template);
     return template;
   }
 
@@ -85,14 +85,16 @@ public final class TemplateJson {
   /// no sign.
   private static List<Column> withMeaning(Template template, String name, String sign) {
     String folded = Column.fold(name);
-    Optional<Column> found = template.listed(sign).or(() -> OptionalSigns.named(sign));
-    Optional<String> meant = found.map(one -> template.listed(one.name()).orElse(one).name());
+    Optional<Column> found = template.findByNameOrAlias(sign).or(() -> OptionalSigns.named(sign));
+    Optional<String> meant =
+        found.map(one -> template.findByNameOrAlias(one.name()).orElse(one).name());
     require(
         meant.isPresent() || sign.equals(Template.NONE),
         "columns." + name,
         "a column of the template, such as HR, or one of EtCO2, Glucose, beats and none");
     List<Column> columns = new ArrayList<>();
-    Stream<Column> added = found.filter(one -> template.listed(one.name()).isEmpty()).stream();
+    Stream<Column> added =
+        found.filter(one -> template.findByNameOrAlias(one.name()).isEmpty()).stream();
     for (Column column : Stream.concat(template.columns().stream(), added).toList()) {
       if (meant.equals(Optional.of(column.name()))) {
         columns.add(column.withAlias(name));
@@ -116,7 +118,7 @@ public final class TemplateJson {
       return invalid("", "not JSON in line " + syntax.getLocation().getLineNr(), "correct it");
     }
     if (!(e instanceof JsonMappingException mapping) || mapping.getPath().isEmpty()) {
-      return invalid("", "not a JSON object", SEE);
+      return invalid("", "not a JSON object", SEE_REFERENCE);
     }
     String field =
         mapping.getPath().stream()
@@ -129,17 +131,17 @@ public final class TemplateJson {
     return invalid(
         field,
         e instanceof UnrecognizedPropertyException ? "unknown" : "missing or not valid",
-        SEE);
+        SEE_REFERENCE);
   }
 
-  private static void check(Template template) {
+  private static void validate(Template template) {
     require(template.version() == 1, "version", "1, or use a newer release of Millrace");
     require(NAME.matcher(template.name()).matches(), "name", "up to 64 letters, digits and . _ -");
     double share = template.damageThreshold();
     require(share >= 0 && share <= 1, "maxDamaged", "a share from 0 to 1");
-    template.dialect().ifPresent(TemplateJson::check);
-    template.clock().ifPresent(TemplateJson::check);
-    template.algorithm().ifPresent(TemplateJson::check);
+    template.dialect().ifPresent(TemplateJson::validate);
+    template.clock().ifPresent(TemplateJson::validate);
+    template.algorithm().ifPresent(TemplateJson::validate);
     for (FileAnswer answer : template.files().orElse(List.of())) {
       require(
           !answer.setting().matches("algorithm\\.(?:script|environment)"),
@@ -161,7 +163,7 @@ public final class TemplateJson {
         && (low.isEmpty() || high.isEmpty() || low.get() <= high.get());
   }
 
-  private static void check(Dialect dialect) {
+  private static void validate(Dialect dialect) {
     require(
         dialect.separator().orElse(",").matches("[^\"\\r\\n\\w]"),
         "dialect.separator",
@@ -174,7 +176,7 @@ public final class TemplateJson {
         accepts(dialect.encoding(), Charset::forName), "dialect.encoding", "a name such as UTF-8");
   }
 
-  private static void check(Template.Timing clock) {
+  private static void validate(Template.Timing clock) {
     require(accepts(clock.zone(), ZoneId::of), "clock.zone", "a zone such as Europe/Berlin or UTC");
     require(
         clock.perSecond().isPresent() || clock.rate().orElse(Template.BEATS).equals(Template.BEATS),
@@ -190,7 +192,7 @@ public final class TemplateJson {
                 .collect(Collectors.joining(", ")));
   }
 
-  private static void check(Template.Algorithm algorithm) {
+  private static void validate(Template.Algorithm algorithm) {
     require(algorithm.windowSeconds().orElse(1) > 0, "algorithm.windowSeconds", "1 or more");
     require(algorithm.gridSeconds().orElse(1) > 0, "algorithm.gridSeconds", "1 or more");
     double least = algorithm.leastEpisodeSeconds().orElse(0.0);
@@ -216,9 +218,9 @@ public final class TemplateJson {
     }
   }
 
-  private static void require(boolean valid, String field, String wanted) {
+  private static void require(boolean valid, String field, String expectedForm) {
     if (!valid) {
-      throw invalid(field, "not valid", "write " + wanted);
+      throw invalid(field, "not valid", "write " + expectedForm);
     }
   }
 

@@ -30,26 +30,26 @@ public final class ArterialWave {
 
   private final List<Part> parts = new ArrayList<>();
   private final Findings findings;
-  private final double leastSamples;
+  private final double minSamplesPerWindow;
   private DoubleSummaryStatistics window = new DoubleSummaryStatistics();
-  private double fromSeconds = Double.NEGATIVE_INFINITY;
+  private double windowStartSeconds = Double.NEGATIVE_INFINITY;
 
   public ArterialWave(
       String name,
       double hertz,
-      DoubleFunction<String> clock,
+      DoubleFunction<String> timeFormatter,
       Template template,
       Output output,
       Findings findings) {
     this.findings = findings;
-    this.leastSamples = 0.75 * WINDOW_SECONDS * hertz;
+    this.minSamplesPerWindow = 0.75 * WINDOW_SECONDS * hertz;
     for (String part : PARTS) {
       Column column =
           template
-              .listed("ABP" + part)
+              .findByNameOrAlias("ABP" + part)
               .orElseGet(() -> Column.plain(part, Optional.empty(), Column.Type.NUMBER))
               .as(signName(name, part), Optional.of("mmHg"), limit -> limit);
-      var sign = new DerivedSign(column, template, clock);
+      var sign = new DerivedSign(column, template, timeFormatter);
       var chart = new ChartWriter(output, findings.chartFile());
       sign.drawOn(chart);
       parts.add(new Part(column, sign, chart));
@@ -74,9 +74,9 @@ public final class ArterialWave {
   /// Adds a sample. Samples must be in time order, and a value that is not finite counts as
   /// missing.
   public void add(double seconds, double value) throws IOException {
-    if (seconds >= fromSeconds + WINDOW_SECONDS) {
+    if (seconds >= windowStartSeconds + WINDOW_SECONDS) {
       endWindow();
-      fromSeconds = Math.floor(seconds / WINDOW_SECONDS) * WINDOW_SECONDS;
+      windowStartSeconds = Math.floor(seconds / WINDOW_SECONDS) * WINDOW_SECONDS;
     }
     if (Double.isFinite(value)) {
       window.accept(value);
@@ -84,10 +84,10 @@ public final class ArterialWave {
   }
 
   private void endWindow() throws IOException {
-    if (window.getCount() >= leastSamples) {
+    if (window.getCount() >= minSamplesPerWindow) {
       double[] pressures = {window.getMax(), window.getMin(), window.getAverage()};
       for (int i = 0; i < pressures.length; i++) {
-        parts.get(i).sign.add(fromSeconds, Math.rint(pressures[i]));
+        parts.get(i).sign.add(windowStartSeconds, Math.rint(pressures[i]));
       }
     }
     window = new DoubleSummaryStatistics();
@@ -97,7 +97,7 @@ public final class ArterialWave {
     endWindow();
     for (Part part : parts) {
       Column column = part.column;
-      findings.derived(column.name(), part.sign.finish(fromSeconds));
+      findings.derived(column.name(), part.sign.finish(windowStartSeconds));
       Report.Chart drawn = part.chart.describe(column.name(), "mmHg");
       findings.chart(
           new Report.Chart(

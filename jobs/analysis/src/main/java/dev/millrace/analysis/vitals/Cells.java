@@ -164,9 +164,9 @@ public final class Cells {
     out.putShort((short) size);
     for (int i = 0; i < size; i++) {
       double number = number(i);
-      boolean narrow = (float) number == number;
-      out.putShort((short) field(i)).put((byte) (state(i).code * 2 + (narrow ? 1 : 0)));
-      if (narrow) {
+      boolean fitsFloat = (float) number == number;
+      out.putShort((short) field(i)).put((byte) (state(i).code * 2 + (fitsFloat ? 1 : 0)));
+      if (fitsFloat) {
         out.putFloat((float) number);
       } else {
         out.putDouble(number);

@@ -32,7 +32,7 @@ public final class ChartedTexts {
   /// The words that may stand between a negation and an alarm word, as in "no episodes of
   /// asystole". Any other word ends the negation, so "no pulse asystole" does not deny the
   /// asystole.
-  private static final String LISTED =
+  private static final String WORDS_WITHIN_NEGATION =
       "(?:any|further|more|new|episodes?|signs?|runs?|evidence|of|in|n?or|oder|n?s?vt|af|pauses|ectopy|"
           + CRITICAL.pattern()
           + ")";
@@ -40,7 +40,7 @@ public final class ChartedTexts {
   private static final Pattern DENIED =
       Pattern.compile(
           "(?i)\\b(?:no|not|nil|without|denie[sd]|keine?|history|hx|h/o|(?:seen|signed|checked) by) (?:"
-              + LISTED
+              + WORDS_WITHIN_NEGATION
               + "[ /]+)*$");
   private static final Pattern DENIED_AFTER =
       Pattern.compile(
@@ -49,14 +49,14 @@ public final class ChartedTexts {
 
   private final List<Column> columns;
   private final Timeline timeline;
-  private final BitSet notes = new BitSet();
-  private final BitSet supplies = new BitSet();
+  private final BitSet noteFields = new BitSet();
+  private final BitSet oxygenFields = new BitSet();
   private final List<OxygenUnit> units;
-  private final BitSet alarming = new BitSet();
-  private final BitSet filled = new BitSet();
+  private final BitSet fieldsWithAlarm = new BitSet();
+  private final BitSet fieldsWithText = new BitSet();
 
   /// The last text of each field that need not be checked again. Most rows repeat it.
-  private final String[] seen;
+  private final String[] lastCheckedText;
 
   private Optional<Report.Quote> alarm = Optional.empty();
   private OxygenSupply oxygen = new OxygenSupply();
@@ -64,11 +64,12 @@ public final class ChartedTexts {
   ChartedTexts(List<Column> columns, Timeline timeline) {
     this.columns = columns;
     this.timeline = timeline;
-    this.seen = new String[columns.size()];
+    this.lastCheckedText = new String[columns.size()];
     this.units = columns.stream().map(OxygenUnit::of).toList();
     for (int field = 0; field < columns.size(); field++) {
-      notes.set(field, hasNotes(columns.get(field)));
-      supplies.set(field, columns.get(field).news2().equals(Optional.of(Column.Parameter.OXYGEN)));
+      noteFields.set(field, hasNotes(columns.get(field)));
+      oxygenFields.set(
+          field, columns.get(field).news2().equals(Optional.of(Column.Parameter.OXYGEN)));
     }
   }
 
@@ -115,12 +116,12 @@ public final class ChartedTexts {
 
   void add(long micros, Cells cells, int index) {
     int field = cells.field(index);
-    if (notes.get(field)
+    if (noteFields.get(field)
         && !cells.text(index).isEmpty()
-        && !cells.text(index).equals(seen[field])) {
-      filled.set(field);
+        && !cells.text(index).equals(lastCheckedText[field])) {
+      fieldsWithText.set(field);
       if (namesAlarm(cells.text(index))) {
-        alarming.set(field);
+        fieldsWithAlarm.set(field);
         alarm =
             Optional.of(
                 alarm
@@ -130,12 +131,12 @@ public final class ChartedTexts {
                         new Report.Quote(
                             excerpt(cells.text(index)), 1, timeline.point(0, micros))));
       } else {
-        seen[field] = cells.text(index);
+        lastCheckedText[field] = cells.text(index);
       }
-    } else if (supplies.get(field) && cells.value(index) >= 0) {
+    } else if (oxygenFields.get(field) && cells.value(index) >= 0) {
       String text = cells.get(index).written();
-      double amount = text.equals(seen[field]) ? Double.NaN : News2Codes.amount(text);
-      seen[field] = text;
+      double amount = text.equals(lastCheckedText[field]) ? Double.NaN : News2Codes.amount(text);
+      lastCheckedText[field] = text;
       if (!Double.isNaN(amount)) {
         OxygenUnit unit = News2Codes.unitOf(text, units.get(field));
         if (unit.isPossible(amount)) {
@@ -150,12 +151,12 @@ public final class ChartedTexts {
   }
 
   boolean isSupply(int field) {
-    return supplies.get(field);
+    return oxygenFields.get(field);
   }
 
   /// The numeric columns that state how much oxygen is given.
   List<String> supplies() {
-    return supplies.stream()
+    return oxygenFields.stream()
         .mapToObj(columns::get)
         .filter(Column::numeric)
         .map(Column::name)
@@ -164,8 +165,8 @@ public final class ChartedTexts {
 
   /// The columns of notes that have some text, but no critical alarm.
   List<String> notes() {
-    return filled.stream()
-        .filter(field -> !alarming.get(field))
+    return fieldsWithText.stream()
+        .filter(field -> !fieldsWithAlarm.get(field))
         .mapToObj(field -> columns.get(field).name())
         .toList();
   }
@@ -175,14 +176,14 @@ public final class ChartedTexts {
   }
 
   Optional<Report.Quote> oxygen() {
-    return oxygen.most();
+    return oxygen.highestFlow();
   }
 
   /// Resets the state for the next person.
   void clear() {
-    filled.clear();
-    alarming.clear();
-    Arrays.fill(seen, "");
+    fieldsWithText.clear();
+    fieldsWithAlarm.clear();
+    Arrays.fill(lastCheckedText, "");
     alarm = Optional.empty();
     oxygen = new OxygenSupply();
   }

@@ -35,7 +35,7 @@ final class CombinedSigns {
 
   private final List<Column> columns;
   private final Timeline timeline;
-  private final int[] scored;
+  private final int[] scoredFields;
 
   /// A lookup table for each field, giving the points for each value in tenths of its unit. It is
   /// empty for signs that are not scored.
@@ -52,7 +52,7 @@ final class CombinedSigns {
   private long lastMicros;
   private long stepMicros;
   private int moments;
-  private int worst = -1;
+  private int worstTrigger = -1;
   private long worstFromMicros;
   private long worstMicros;
   private List<String> worstSigns = List.of();
@@ -61,7 +61,7 @@ final class CombinedSigns {
     this.columns = columns;
     this.timeline = tables.timeline();
     this.bands = columns.stream().map(column -> bands(column, tables)).toArray(byte[][]::new);
-    this.scored =
+    this.scoredFields =
         IntStream.range(0, bands.length)
             .filter(i -> bands[i].length > 0)
             .boxed()
@@ -101,7 +101,7 @@ final class CombinedSigns {
   void advanceTo(long micros) {
     long step = moments++ == 0 ? 0 : Math.max(0, micros - lastMicros);
     if (total >= TRIGGERS.getFirst().points || heldMicros[0] > 0) {
-      hold(stepMicros > 0 && step > 3 * stepMicros ? 3 * stepMicros : step);
+      extendTriggerDurations(stepMicros > 0 && step > 3 * stepMicros ? 3 * stepMicros : step);
     }
     stepMicros = step > 0 ? step : stepMicros;
     lastMicros = micros;
@@ -109,26 +109,29 @@ final class CombinedSigns {
 
   /// Adds a value for the current moment. NaN cancels the field's previous value.
   void add(int field, double value) {
-    byte[] own = bands[field];
-    if (own.length > 0) {
-      int now = Double.isNaN(value) ? 0 : pointsOf(own, value);
+    byte[] pointsTable = bands[field];
+    if (pointsTable.length > 0) {
+      int now = Double.isNaN(value) ? 0 : pointsOf(pointsTable, value);
       total += now - points[field];
       points[field] = now;
       valueMicros[field] = lastMicros;
     }
   }
 
-  private static int pointsOf(byte[] own, double value) {
-    return own[Math.clamp((int) (value * 10 + 0.5), 0, MAX_TENTHS)];
+  private static int pointsOf(byte[] pointsTable, double value) {
+    return pointsTable[Math.clamp((int) (value * 10 + 0.5), 0, MAX_TENTHS)];
   }
 
   /// Returns the most points that any value in the slice would add to the field's current points.
   /// Only the extremes need to be checked.
   int highestRise(int field, ColumnSlice slice) {
-    byte[] own = bands[field];
-    return own.length == 0
+    byte[] pointsTable = bands[field];
+    return pointsTable.length == 0
         ? 0
-        : Math.max(0, Math.max(pointsOf(own, slice.min), pointsOf(own, slice.max)) - points[field]);
+        : Math.max(
+            0,
+            Math.max(pointsOf(pointsTable, slice.min), pointsOf(pointsTable, slice.max))
+                - points[field]);
   }
 
   /// Adds a range of rows. If none of them can reach a trigger, only the last two need to be
@@ -136,8 +139,8 @@ final class CombinedSigns {
   ///
   /// @param rise the sum of [#highestRise] over their columns
   void addAll(EvenRows rows, int from, int to, int rise) {
-    boolean calm = heldMicros[0] == 0 && total + rise < TRIGGERS.getFirst().points;
-    for (int row = calm ? Math.max(from, to - 2) : from; row < to; row++) {
+    boolean staysBelowTriggers = heldMicros[0] == 0 && total + rise < TRIGGERS.getFirst().points;
+    for (int row = staysBelowTriggers ? Math.max(from, to - 2) : from; row < to; row++) {
       advanceTo(rows.micros(row));
       for (int i = 0; i < rows.width(); i++) {
         add(rows.field(i), rows.value(row, i));
@@ -151,22 +154,22 @@ final class CombinedSigns {
     return heldMicros[0] >= EpisodeZeros.MIN_SEEN_MICROS;
   }
 
-  private void hold(long micros) {
+  private void extendTriggerDurations(long micros) {
     int score = score();
     for (int i = 0; i < heldMicros.length; i++) {
       fromMicros[i] = heldMicros[i] == 0 ? lastMicros : fromMicros[i];
       heldMicros[i] = score >= TRIGGERS.get(i).points ? heldMicros[i] + micros : 0;
       if (heldMicros[i] >= TRIGGERS.get(i).micros
-          && (i > worst || (i == worst && heldMicros[i] > worstMicros))) {
-        if (i != worst || fromMicros[i] != worstFromMicros) {
+          && (i > worstTrigger || (i == worstTrigger && heldMicros[i] > worstMicros))) {
+        if (i != worstTrigger || fromMicros[i] != worstFromMicros) {
           worstSigns =
-              IntStream.of(scored)
+              IntStream.of(scoredFields)
                   .filter(field -> freshPoints(field) > 0)
                   .sorted()
                   .mapToObj(field -> columns.get(field).name())
                   .toList();
         }
-        worst = i;
+        worstTrigger = i;
         worstFromMicros = fromMicros[i];
         worstMicros = heldMicros[i];
       }
@@ -177,10 +180,13 @@ final class CombinedSigns {
   private int score() {
     int score = 0;
     int most = 0;
-    for (int i = 0; i < scored.length; i++) {
-      most = Math.max(most, freshPoints(scored[i]));
-      if (i + 1 == scored.length
-          || !columns.get(scored[i]).news2().equals(columns.get(scored[i + 1]).news2())) {
+    for (int i = 0; i < scoredFields.length; i++) {
+      most = Math.max(most, freshPoints(scoredFields[i]));
+      if (i + 1 == scoredFields.length
+          || !columns
+              .get(scoredFields[i])
+              .news2()
+              .equals(columns.get(scoredFields[i + 1]).news2())) {
         score += most;
         most = 0;
       }
@@ -194,14 +200,14 @@ final class CombinedSigns {
 
   /// Returns the worst period for the current person, and resets the state for the next.
   Optional<Report.Together> endPerson() {
-    hold(stepMicros);
+    extendTriggerDurations(stepMicros);
     Optional<Report.Together> found =
-        worst < 0
+        worstTrigger < 0
             ? Optional.empty()
             : Optional.of(
                 new Report.Together(
-                    TRIGGERS.get(worst).severity,
-                    TRIGGERS.get(worst).points,
+                    TRIGGERS.get(worstTrigger).severity,
+                    TRIGGERS.get(worstTrigger).points,
                     worstSigns,
                     timeline.stretch(
                         worstFromMicros, worstFromMicros + worstMicros, lastMicros + 1)));
@@ -210,7 +216,7 @@ final class CombinedSigns {
     total = 0;
     moments = 0;
     stepMicros = 0;
-    worst = -1;
+    worstTrigger = -1;
     return found;
   }
 }

@@ -45,14 +45,14 @@ final class DataGaps {
   private final Column column;
   private final Timeline timeline;
   private final boolean intermittent;
-  private final boolean limited;
+  private final boolean hasLimits;
   private final boolean temperature;
   private final double allowedMicros;
   private final Map<String, Report.Quote> words = new LinkedHashMap<>();
   private Optional<Report.Quote> unreadable = Optional.empty();
   private Optional<Report.Point> cutOff = Optional.empty();
-  private Span gap = Span.NONE;
-  private Span step = Span.NONE;
+  private Span longestGap = Span.NONE;
+  private Span longestStep = Span.NONE;
   private int shortSteps;
 
   DataGaps(SignTables tables, Column column, boolean intermittent) {
@@ -60,7 +60,7 @@ final class DataGaps {
     this.column = column;
     this.timeline = tables.timeline();
     this.intermittent = intermittent;
-    this.limited = column.hasLimits();
+    this.hasLimits = column.hasLimits();
     this.temperature = column.news2().equals(Optional.of(Column.Parameter.TEMPERATURE));
     this.allowedMicros =
         tables.gapSeconds().isPresent()
@@ -69,7 +69,7 @@ final class DataGaps {
   }
 
   /// Notes a cell such as `LO` or `ASYSTOLE`.
-  void word(long micros, String text) {
+  void addOffScaleText(long micros, String text) {
     if (words.size() < MAX_WORDS || words.containsKey(text)) {
       words.put(text, counted(Optional.ofNullable(words.get(text)), micros, text));
     }
@@ -78,7 +78,7 @@ final class DataGaps {
   /// Records a cell that is not a number. A monitor's message such as `probe off` is treated as a
   /// gap only.
   void unreadable(long micros, String text) {
-    if (limited && (intermittent || text.chars().anyMatch(Character::isDigit))) {
+    if (hasLimits && (intermittent || text.chars().anyMatch(Character::isDigit))) {
       unreadable = Optional.of(counted(unreadable, micros, text));
     }
   }
@@ -92,7 +92,7 @@ final class DataGaps {
 
   /// Notes the times of two consecutive values.
   void step(long from, long to) {
-    step = step.orLonger(from, to);
+    longestStep = longestStep.orLonger(from, to);
     if (to > from && shortSteps < MONITORED_STEPS) {
       shortSteps = to - from <= MONITORED_STEP ? shortSteps + 1 : 0;
     }
@@ -114,9 +114,9 @@ final class DataGaps {
   /// @param intervalMicros the usual interval between the sign's values
   /// @param dropped whether a value in the gap was dropped
   void gap(long from, long to, long intervalMicros, boolean dropped) {
-    long least = intermittent && intervalMicros > 2 * MINUTE ? LONG_GAP_OF_CUFF : LONG_GAP;
-    if (to - from >= least && (dropped || to - from > 2.5 * intervalMicros)) {
-      gap = gap.orLonger(from, to);
+    long minGapMicros = intermittent && intervalMicros > 2 * MINUTE ? LONG_GAP_OF_CUFF : LONG_GAP;
+    if (to - from >= minGapMicros && (dropped || to - from > 2.5 * intervalMicros)) {
+      longestGap = longestGap.orLonger(from, to);
     }
   }
 
@@ -126,10 +126,10 @@ final class DataGaps {
   /// @param detailed whether to include full lists. To limit its size, a report has them only for
   ///   its first vital signs
   Optional<Report.Lapses> finish(long lastMicros, boolean detailed) {
-    boolean slowed = shortSteps == MONITORED_STEPS && step.length() > SLOWEST_STEP;
-    Span longest = slowed && gap.length() == 0 ? step : gap;
+    boolean slowed = shortSteps == MONITORED_STEPS && longestStep.length() > SLOWEST_STEP;
+    Span longest = slowed && longestGap.length() == 0 ? longestStep : longestGap;
     Optional<Report.Stretch> stretch =
-        limited && !temperature && longest.length() > allowedMicros
+        hasLimits && !temperature && longest.length() > allowedMicros
             ? Optional.of(timeline.stretch(longest.from(), longest.to(), lastMicros))
             : Optional.empty();
     return stretch.isEmpty() && unreadable.isEmpty() && words.isEmpty() && cutOff.isEmpty()

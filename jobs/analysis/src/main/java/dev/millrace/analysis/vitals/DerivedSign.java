@@ -15,20 +15,22 @@ public final class DerivedSign {
   private final Column column;
   private long lastMicros;
 
-  /// @param clock formats seconds as a time in the recording
-  public DerivedSign(Column column, Template template, DoubleFunction<String> clock) {
+  /// @param timeFormatter formats seconds as a time in the recording
+  public DerivedSign(Column column, Template template, DoubleFunction<String> timeFormatter) {
     this.column = column;
     this.series =
         new SignSeries(
             SignTables.unwritten(
-                column.name(), template, new Timeline(0, micros -> clock.apply(micros / 1e6))),
+                column.name(),
+                template,
+                new Timeline(0, micros -> timeFormatter.apply(micros / 1e6))),
             "",
             column,
             0);
   }
 
   void drawOn(ChartWriter chart) {
-    series.drawOn(chart);
+    series.setChart(chart);
   }
 
   /// Adds a value. Values must be in time order, and one outside the sign's possible range is

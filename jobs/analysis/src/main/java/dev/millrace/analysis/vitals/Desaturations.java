@@ -38,7 +38,7 @@ final class Desaturations {
   private boolean falling;
 
   /// The highest level reached in the current rise, or the lowest in the current fall.
-  private double turn;
+  private double turningLevel;
 
   // These are the extremes of the last 10 seconds, and when each was last seen.
   private double floor;
@@ -124,16 +124,16 @@ final class Desaturations {
     if (peaks[0] > 0 && seconds - peakSecond > BASELINE_SECONDS) {
       forgetPeaks();
     }
-    if ((falling ? floor - turn : turn - ceiling) >= SWING_POINTS - TOLERANCE) {
+    if ((falling ? floor - turningLevel : turningLevel - ceiling) >= SWING_POINTS - TOLERANCE) {
       if (!falling) {
         System.arraycopy(peaks, 0, peaks, 1, peaks.length - 1);
-        peaks[0] = turn;
+        peaks[0] = turningLevel;
         peakSecond = seconds;
         lowestPeak = Math.rint(Math.min(peaks[0], Math.min(peaks[1], peaks[2])));
       }
       falling = !falling;
     }
-    turn = falling ? Math.min(turn, ceiling) : Math.max(turn, floor);
+    turningLevel = falling ? Math.min(turningLevel, ceiling) : Math.max(turningLevel, floor);
   }
 
   private void forgetPeaks() {
@@ -145,7 +145,7 @@ final class Desaturations {
   void restart() {
     forgetPeaks();
     falling = false;
-    turn = 0;
+    turningLevel = 0;
     seconds = 0;
     sum = 0;
     byThree.baseline = 0;

@@ -79,12 +79,13 @@ final class EpisodeZeros {
   }
 
   /// Returns the worst stretch of zeros, if the zeros would make the episodes more severe than
-  /// `seen`.
+  /// `observedSeverity`.
   ///
-  /// @param addUp whether all episodes and their zeros together are long enough to need review
-  Optional<Report.Zeros> finish(String sign, Severity seen, boolean addUp) {
-    Severity reached = severity == Severity.MILD && addUp ? Severity.MODERATE : severity;
-    if (reached.compareTo(seen) <= 0) {
+  /// @param totalNeedsReview whether all episodes and their zeros together are long enough to need
+  ///   review
+  Optional<Report.Zeros> finish(String sign, Severity observedSeverity, boolean totalNeedsReview) {
+    Severity reached = severity == Severity.MILD && totalNeedsReview ? Severity.MODERATE : severity;
+    if (reached.compareTo(observedSeverity) <= 0) {
       return Optional.empty();
     }
     Report.Zeros.Context context =

@@ -33,7 +33,7 @@ final class Episodes {
   private final double limit;
 
   /// Whether this is the template's limit, whose episodes are written to the result.
-  private final boolean listed;
+  private final boolean isTemplateLimit;
 
   private final List<Threshold> thresholds;
 
@@ -51,7 +51,7 @@ final class Episodes {
   private long allMicros;
   private double allArea;
 
-  private boolean beyond;
+  private boolean inRun;
   private long seenMicros;
   private boolean unknownLength;
   private long count;
@@ -69,13 +69,13 @@ final class Episodes {
       Column column,
       int side,
       Optional<Double> limit,
-      boolean listed) {
+      boolean isTemplateLimit) {
     this.tables = tables;
     this.person = person;
     this.column = column;
     this.side = side;
     this.limit = limit.orElse(Double.NaN);
-    this.listed = listed;
+    this.isTemplateLimit = isTemplateLimit;
     this.thresholds =
         Threshold.of(column, side, tables).stream()
             .filter(threshold -> side * (threshold.level() - this.limit) >= 0)
@@ -106,17 +106,17 @@ final class Episodes {
 
   /// Adds a value that lasts for `lengthMicros`.
   ///
-  /// @param single whether the value is a spot check, so that it can't be assumed to have been
+  /// @param isSpotCheck whether the value is a spot check, so that it can't be assumed to have been
   ///   brief
-  void add(long micros, double value, long lengthMicros, boolean single) throws IOException {
+  void add(long micros, double value, long lengthMicros, boolean isSpotCheck) throws IOException {
     if (isBeyond(value)) {
-      addBeyond(micros, value, lengthMicros, single);
-    } else if (beyond) {
+      addBeyond(micros, value, lengthMicros, isSpotCheck);
+    } else if (inRun) {
       end();
       zeros.endRun(seenMicros, beyondMicros);
       seenMicros = 0;
       Arrays.fill(beyondMicros, 0);
-      beyond = false;
+      inRun = false;
     }
   }
 
@@ -127,13 +127,13 @@ final class Episodes {
   /// Returns the first row in `from..to` that is on the other side of the limit from the values so
   /// far. Returns `from` if the pending value `held` has already crossed it.
   int endOfSide(double held, EvenRows rows, int index, int from, int to) {
-    if (isBeyond(held) != beyond) {
+    if (isBeyond(held) != inRun) {
       return from;
     }
     // The margin keeps rounding from hiding a crossing. It can only end the range early.
     double scaled = side * limit * EvenRows.SCALE;
     int row = Double.isNaN(limit) ? to : from;
-    if (beyond) {
+    if (inRun) {
       while (row < to && side * rows.scaled(row, index) > scaled + 0.5) {
         row++;
       }
@@ -148,7 +148,7 @@ final class Episodes {
 
   /// Adds all values of the slice except the last, whose duration is not known yet.
   void addAll(ColumnSlice slice) throws IOException {
-    if (beyond || isBeyond(slice.min) || isBeyond(slice.max)) {
+    if (inRun || isBeyond(slice.min) || isBeyond(slice.max)) {
       for (int i = 0; i + 1 < slice.count; i++) {
         add(slice.micros(i), slice.values[i], slice.stepMicros, false);
       }
@@ -159,7 +159,7 @@ final class Episodes {
   /// and are used only by `finishZeros`.
   void addZeros(long fromMicros, long lengthMicros) {
     zeros.add(fromMicros, lengthMicros);
-    beyond = true;
+    inRun = true;
   }
 
   /// Returns the worst period of zero readings that may hide a more severe episode than was
@@ -170,21 +170,21 @@ final class Episodes {
     boolean addUp =
         Report.Episode.addUp(micros / 1e6, micros / (observedMicros + zeros.micros()))
             || IntStream.range(0, thresholds.size())
-                .anyMatch(i -> repeats(i, zeros.microsBeyond(i)));
+                .anyMatch(i -> totalExceedsThreshold(i, zeros.microsBeyond(i)));
     return zeros.finish(
         column.name(),
         worst.isEmpty() ? Severity.MILD : worst.getFirst().severity(),
-        listed && addUp);
+        isTemplateLimit && addUp);
   }
 
-  private boolean repeats(int threshold, long moreMicros) {
+  private boolean totalExceedsThreshold(int threshold, long moreMicros) {
     return allBeyondMicros[threshold] + moreMicros
         >= REPEATS * thresholds.get(threshold).seconds() * 1e6;
   }
 
-  private void addBeyond(long micros, double value, long lengthMicros, boolean single) {
+  private void addBeyond(long micros, double value, long lengthMicros, boolean isSpotCheck) {
     double excess = side * (value - limit);
-    beyond = true;
+    inRun = true;
     if (count++ == 0) {
       fromMicros = micros;
     }
@@ -193,12 +193,12 @@ final class Episodes {
       extremeMicros = micros;
     }
     toMicros = micros;
-    unknownLength |= single;
+    unknownLength |= isSpotCheck;
     heldMicros += lengthMicros;
     seenMicros += lengthMicros;
     area += excess * (lengthMicros / MINUTE_MICROS);
 
-    if (single && listed && severity == Severity.MILD) {
+    if (isSpotCheck && isTemplateLimit && severity == Severity.MILD) {
       severity = Severity.MODERATE;
     }
     for (int i = 0; i < beyondMicros.length; i++) {
@@ -208,10 +208,10 @@ final class Episodes {
       }
       beyondMicros[i] += lengthMicros;
       allBeyondMicros[i] += lengthMicros;
-      if (listed && severity == Severity.MILD && repeats(i, 0)) {
+      if (isTemplateLimit && severity == Severity.MILD && totalExceedsThreshold(i, 0)) {
         severity = Severity.MODERATE;
       }
-      if ((single || beyondMicros[i] >= threshold.seconds() * 1e6)
+      if ((isSpotCheck || beyondMicros[i] >= threshold.seconds() * 1e6)
           && threshold.severity().compareTo(severity) > 0) {
         severity = threshold.severity();
       }
@@ -223,7 +223,8 @@ final class Episodes {
     if (count == 0) {
       return;
     }
-    boolean written = listed && (unknownLength || heldMicros / 1e6 >= tables.leastEpisodeSeconds());
+    boolean written =
+        isTemplateLimit && (unknownLength || heldMicros / 1e6 >= tables.leastEpisodeSeconds());
     if (written) {
       episodes++;
       tables
@@ -237,7 +238,7 @@ final class Episodes {
           .endRow();
     }
     if (written || severity != Severity.MILD) {
-      keep();
+      addToWorst();
     }
     allValues += count;
     allMicros += heldMicros;
@@ -249,7 +250,7 @@ final class Episodes {
     severity = Severity.MILD;
   }
 
-  private void keep() {
+  private void addToWorst() {
     Timeline time = tables.timeline();
     worst.add(
         new Report.Episode(
@@ -280,14 +281,14 @@ final class Episodes {
   }
 
   Optional<Double> minutes() {
-    return figure(allMicros / MINUTE_MICROS);
+    return ifHasLimit(allMicros / MINUTE_MICROS);
   }
 
   Optional<Double> area() {
-    return figure(allArea);
+    return ifHasLimit(allArea);
   }
 
-  private Optional<Double> figure(double value) {
+  private Optional<Double> ifHasLimit(double value) {
     return Double.isNaN(limit) ? Optional.empty() : Optional.of(SignTables.rounded(value));
   }
 }

@@ -31,7 +31,7 @@ final class FrozenValues {
   private long longestMicros;
   private long changes;
   private long repeats;
-  private long sinceMicros;
+  private long lastChangeMicros;
   private long fromMicros;
   private long toMicros;
 
@@ -48,14 +48,14 @@ final class FrozenValues {
       observe(field, micros);
     }
     previousMicros[field] = micros;
-    if (value != last[field] || micros < sinceMicros) {
+    if (value != last[field] || micros < lastChangeMicros) {
       changes += Double.isNaN(last[field]) ? 0 : 1;
       last[field] = value;
-      sinceMicros = micros;
+      lastChangeMicros = micros;
       repeats = 0;
     } else if (++repeats >= MIN_REPEATS && observedMicros[field] > longestMicros) {
       longestMicros = observedMicros[field];
-      fromMicros = sinceMicros;
+      fromMicros = lastChangeMicros;
       toMicros = micros;
     }
   }
@@ -63,9 +63,9 @@ final class FrozenValues {
   private void observe(int field, long micros) {
     long step = micros - previousMicros[field];
     boolean gap = step > Math.max(MIN_GAP_MICROS, 3 * stepMicros[field]);
-    long before = previousMicros[field] > sinceMicros ? observedMicros[field] : 0;
+    long before = previousMicros[field] > lastChangeMicros ? observedMicros[field] : 0;
     observedMicros[field] =
-        Math.min(before + (gap ? stepMicros[field] : step), micros - sinceMicros);
+        Math.min(before + (gap ? stepMicros[field] : step), micros - lastChangeMicros);
     stepMicros[field] = step;
   }
 
@@ -86,7 +86,7 @@ final class FrozenValues {
         }
       }
       row =
-          brief && changes >= MIN_CHANGES && sinceMicros == rows.micros(row)
+          brief && changes >= MIN_CHANGES && lastChangeMicros == rows.micros(row)
               ? Math.max(row + 1, lastChange - 1)
               : row + 1;
     }

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 /// default). Each row has the mean of every sign in one step, and steps without values are omitted.
 /// Not thread-safe.
 final class Grid {
-  private static final int USUAL_SECONDS = 60;
+  private static final int DEFAULT_STEP_SECONDS = 60;
 
   private final int[] signs;
   private final Timeline timeline;
@@ -24,7 +24,7 @@ final class Grid {
   private final long[] counts;
   private String person = "";
   private long fromMicros;
-  private boolean filled;
+  private boolean stepHasValues;
 
   /// @param signs the indexes in `columns` of the vital signs to write
   Grid(List<Column> columns, int[] signs, Template template, Timeline timeline, Output output)
@@ -32,7 +32,7 @@ final class Grid {
     this.signs = signs;
     this.timeline = timeline;
     this.stepMicros =
-        template.algorithm().flatMap(Template.Algorithm::gridSeconds).orElse(USUAL_SECONDS)
+        template.algorithm().flatMap(Template.Algorithm::gridSeconds).orElse(DEFAULT_STEP_SECONDS)
             * 1_000_000L;
     this.sums = new double[columns.size()];
     this.counts = new long[columns.size()];
@@ -44,13 +44,13 @@ final class Grid {
 
   /// Adds a value. Call [#flush] before adding values of a different person.
   void add(Observation observation, int field, double value) throws IOException {
-    if (!filled
+    if (!stepHasValues
         || observation.micros() < fromMicros
         || observation.micros() >= fromMicros + stepMicros) {
       flush();
       person = observation.person();
       fromMicros = observation.micros() - Math.floorMod(observation.micros(), stepMicros);
-      filled = true;
+      stepHasValues = true;
     }
     sums[field] += value;
     counts[field]++;
@@ -58,7 +58,7 @@ final class Grid {
 
   /// Returns the first row from `from` on that is not in the current step.
   int endOfStep(EvenRows rows, int from) {
-    return filled ? rows.countBefore(fromMicros + stepMicros) : from;
+    return stepHasValues ? rows.countBefore(fromMicros + stepMicros) : from;
   }
 
   /// Adds values of the current step.
@@ -72,7 +72,7 @@ final class Grid {
   }
 
   void flush() throws IOException {
-    if (!filled) {
+    if (!stepHasValues) {
       return;
     }
     csv.text(person).text(timeline.text().apply(fromMicros));
@@ -82,6 +82,6 @@ final class Grid {
       counts[field] = 0;
     }
     csv.endRow();
-    filled = false;
+    stepHasValues = false;
   }
 }

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 /// enters the other values. A value that is already part of a complete score is not reused.
 final class News2Table {
   /// A round with fewer parameters is counted, but not written.
-  private static final int MIN_WRITTEN = 4;
+  private static final int MIN_PARAMETERS_TO_WRITE = 4;
 
   private static final long ROUND_MICROS = 15 * 60_000_000L;
   private static final int RED_POINTS = 3;
@@ -49,7 +49,8 @@ final class News2Table {
   /// Whether the table has too few NEWS2 parameters for anything to be reported, so that rows only
   /// need to be counted.
   private final boolean idle;
-  private final int scale;
+
+  private final int spo2Scale;
   private final Timeline timeline;
   private final Findings findings;
   private final CsvWriter csv;
@@ -58,9 +59,9 @@ final class News2Table {
   private final Map<Parameter, Double> values = new EnumMap<>(Parameter.class);
 
   private final Map<Parameter, Long> valueMicros = new EnumMap<>(Parameter.class);
-  private final Set<Parameter> ofRound = EnumSet.noneOf(Parameter.class);
-  private final Set<Parameter> ofLastRound = EnumSet.noneOf(Parameter.class);
-  private final Set<Parameter> ofPerson = EnumSet.noneOf(Parameter.class);
+  private final Set<Parameter> roundParameters = EnumSet.noneOf(Parameter.class);
+  private final Set<Parameter> lastRoundParameters = EnumSet.noneOf(Parameter.class);
+  private final Set<Parameter> personParameters = EnumSet.noneOf(Parameter.class);
   private final Map<String, Report.Point> red = new TreeMap<>();
   private String person = "";
   private long roundMicros;
@@ -88,8 +89,10 @@ final class News2Table {
         columns.stream().flatMap(column -> column.news2().stream()).collect(Collectors.toSet());
     this.oxygenUnits = columns.stream().map(OxygenUnit::of).toList();
     this.scores = tables.news2();
-    this.idle = (!scores || known.size() < MIN_WRITTEN) && !known.contains(Parameter.CONSCIOUSNESS);
-    this.scale = tables.spo2Scale();
+    this.idle =
+        (!scores || known.size() < MIN_PARAMETERS_TO_WRITE)
+            && !known.contains(Parameter.CONSCIOUSNESS);
+    this.spo2Scale = tables.spo2Scale();
     this.timeline = tables.timeline();
     this.findings = findings;
     this.csv =
@@ -114,21 +117,21 @@ final class News2Table {
       incomplete++;
       return;
     }
-    Map<Parameter, Double> own = parameters(observation.cells());
+    Map<Parameter, Double> rowValues = parameters(observation.cells());
     long micros = observation.micros();
     if (micros < lastMicros
         || micros - roundMicros > ROUND_MICROS
-        || !Collections.disjoint(ofRound, own.keySet())) {
+        || !Collections.disjoint(roundParameters, rowValues.keySet())) {
       endRound();
     }
-    if (ofRound.isEmpty()) {
+    if (roundParameters.isEmpty()) {
       person = observation.person();
       roundMicros = micros;
     }
     lastMicros = micros;
-    values.putAll(own);
-    own.keySet().forEach(parameter -> valueMicros.put(parameter, micros));
-    ofRound.addAll(own.keySet());
+    values.putAll(rowValues);
+    rowValues.keySet().forEach(parameter -> valueMicros.put(parameter, micros));
+    roundParameters.addAll(rowValues.keySet());
   }
 
   void addAll(String name, EvenRows rows, int from, int to) throws IOException {
@@ -144,7 +147,7 @@ final class News2Table {
   /// Returns the parameters in a row. If two columns provide the same parameter, the one that the
   /// template lists first is used. Oxygen counts as given if any column says so.
   private Map<Parameter, Double> parameters(Cells cells) {
-    Map<Parameter, Double> own = new EnumMap<>(Parameter.class);
+    Map<Parameter, Double> rowValues = new EnumMap<>(Parameter.class);
     Map<Parameter, Integer> chosen = new EnumMap<>(Parameter.class);
     for (int i = 0; i < cells.size(); i++) {
       int field = cells.field(i);
@@ -160,33 +163,36 @@ final class News2Table {
             cells.state(i) == Cells.State.TEXT
                 ? number > 0
                 : oxygenUnits.get(field).isSupplemental(number);
-        own.merge(parameter, given ? 1.0 : 0.0, Math::max);
+        rowValues.merge(parameter, given ? 1.0 : 0.0, Math::max);
       } else if (ranks[field] < chosen.getOrDefault(parameter, Integer.MAX_VALUE)) {
         chosen.put(parameter, ranks[field]);
-        own.put(parameter, fahrenheit[field] ? (number - 32) / 1.8 : number);
+        rowValues.put(parameter, fahrenheit[field] ? (number - 32) / 1.8 : number);
       }
     }
-    return own;
+    return rowValues;
   }
 
   private void endRound() throws IOException {
-    if (ofRound.isEmpty()) {
+    if (roundParameters.isEmpty()) {
       return;
     }
     values
         .keySet()
         .removeIf(parameter ->
-            !ofRound.contains(parameter)
+            !roundParameters.contains(parameter)
                 && Math.abs(roundMicros - valueMicros.getOrDefault(parameter, roundMicros))
                     > ROUND_MICROS);
     // Avoid scoring a monitor's few signs over and over together with one old value.
     boolean written =
-        values.size() >= MIN_WRITTEN
-            && (ofRound.size() >= MIN_WRITTEN || !ofLastRound.containsAll(ofRound));
-    boolean charted =
-        ofRound.contains(Parameter.CONSCIOUSNESS) || ofRound.contains(Parameter.OXYGEN);
-    Map<Parameter, Integer> points = written || charted ? News2.points(values, scale) : Map.of();
-    if (charted) {
+        values.size() >= MIN_PARAMETERS_TO_WRITE
+            && (roundParameters.size() >= MIN_PARAMETERS_TO_WRITE
+                || !lastRoundParameters.containsAll(roundParameters));
+    boolean enteredByNurse =
+        roundParameters.contains(Parameter.CONSCIOUSNESS)
+            || roundParameters.contains(Parameter.OXYGEN);
+    Map<Parameter, Integer> points =
+        written || enteredByNurse ? News2.points(values, spo2Scale) : Map.of();
+    if (enteredByNurse) {
       noteRed(points, written);
     }
     if (written) {
@@ -198,10 +204,10 @@ final class News2Table {
     } else {
       incomplete++;
     }
-    ofPerson.addAll(ofRound);
-    ofLastRound.clear();
-    ofLastRound.addAll(ofRound);
-    ofRound.clear();
+    personParameters.addAll(roundParameters);
+    lastRoundParameters.clear();
+    lastRoundParameters.addAll(roundParameters);
+    roundParameters.clear();
   }
 
   /// Records parameters that score three points. In a nurse's round, they count immediately. A
@@ -237,7 +243,7 @@ final class News2Table {
   /// Returns the scores of the current person, and resets the state for the next.
   Report.Scores endPerson() throws IOException {
     endRound();
-    if (complete == 0 && ofPerson.size() == PARAMETERS.length) {
+    if (complete == 0 && personParameters.size() == PARAMETERS.length) {
       findings.warn(new Warning(Warning.NO_NEWS2_ROUND, Report.Scores.NO_ROUND));
     }
     var scores =
@@ -254,8 +260,8 @@ final class News2Table {
     peak = null;
     red.clear();
     values.clear();
-    ofPerson.clear();
-    ofLastRound.clear();
+    personParameters.clear();
+    lastRoundParameters.clear();
     return scores;
   }
 }

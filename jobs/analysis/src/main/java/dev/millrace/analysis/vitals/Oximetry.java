@@ -11,7 +11,7 @@ final class Oximetry {
   private static final int T90_PERCENT = 90;
   private static final double HOUR_MICROS = 3600e6;
 
-  private final Desaturations falls = new Desaturations();
+  private final Desaturations desaturations = new Desaturations();
   private final long[] microsAt = new long[101];
 
   /// The total time in which values are frequent enough to show a desaturation.
@@ -25,18 +25,18 @@ final class Oximetry {
       return;
     }
     denseMicros += lengthMicros;
-    falls.add(value, lengthMicros);
+    desaturations.add(value, lengthMicros);
   }
 
   void interrupt() {
-    falls.restart();
+    desaturations.restart();
   }
 
   /// Returns the number of desaturations of 3 or of 4 points per hour, or empty if most values are
   /// too far apart.
-  Optional<Double> index(int points) {
+  Optional<Double> desaturationIndex(int points) {
     return denseMicros > 0 && 2 * denseMicros >= Arrays.stream(microsAt).sum()
-        ? Optional.of(SignTables.rounded(falls.count(points) / (denseMicros / HOUR_MICROS)))
+        ? Optional.of(SignTables.rounded(desaturations.count(points) / (denseMicros / HOUR_MICROS)))
         : Optional.empty();
   }
 

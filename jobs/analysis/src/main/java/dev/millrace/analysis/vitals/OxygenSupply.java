@@ -16,12 +16,12 @@ import java.util.function.DoubleFunction;
 /// of 21, which come from a sensor in room air.
 final class OxygenSupply {
   private static final double AIR = 0.21;
-  private static final double MAX_BARE_FLOW = 20;
+  private static final double MAX_UNITLESS_FLOW = 20;
   private static final double MIN_AIR_PERCENT = 18;
   private static final double FLOW_STEP = 0.25;
 
-  private Optional<Report.Quote> mostIfFlows = Optional.empty();
-  private Optional<Report.Quote> mostIfFractions = Optional.empty();
+  private Optional<Report.Quote> highestIfFlows = Optional.empty();
+  private Optional<Report.Quote> highestIfFractions = Optional.empty();
   private Optional<Report.Quote> mostNearAir = Optional.empty();
   private boolean hasAir;
   private boolean hasFlow;
@@ -33,36 +33,38 @@ final class OxygenSupply {
   /// @param quote creates the report's reference to the cell, given the flow in litres per minute
   void add(double written, OxygenUnit unit, DoubleFunction<Report.Quote> quote) {
     double amount = unit.convert(written);
-    boolean bare = unit == OxygenUnit.UNKNOWN;
-    if (bare && amount >= MIN_AIR_PERCENT && amount <= MAX_BARE_FLOW) {
-      mostNearAir = more(mostNearAir, quote.apply(amount));
+    boolean hasNoUnit = unit == OxygenUnit.UNKNOWN;
+    if (hasNoUnit && amount >= MIN_AIR_PERCENT && amount <= MAX_UNITLESS_FLOW) {
+      mostNearAir = higherOf(mostNearAir, quote.apply(amount));
       return;
     }
-    boolean percent = bare ? amount > MAX_BARE_FLOW : !unit.isFlow();
-    boolean ambiguous = bare && amount >= AIR && amount <= 1;
-    hasAir |= bare && percent && !unit.isSupplemental(written);
+    boolean percent = hasNoUnit ? amount > MAX_UNITLESS_FLOW : !unit.isFlow();
+    boolean ambiguous = hasNoUnit && amount >= AIR && amount <= 1;
+    hasAir |= hasNoUnit && percent && !unit.isSupplemental(written);
     hasFlow |= !percent && !ambiguous;
     hasQuarter |= ambiguous && amount < 1;
     hasFraction |= ambiguous && amount % FLOW_STEP != 0;
     if (unit.isSupplemental(written)) {
       double litres = percent ? litres(amount) : amount;
-      mostIfFlows = more(mostIfFlows, quote.apply(litres));
-      mostIfFractions =
-          more(mostIfFractions, quote.apply(ambiguous ? litres(Math.rint(100 * amount)) : litres));
+      highestIfFlows = higherOf(highestIfFlows, quote.apply(litres));
+      highestIfFractions =
+          higherOf(
+              highestIfFractions,
+              quote.apply(ambiguous ? litres(Math.rint(100 * amount)) : litres));
     }
   }
 
-  Optional<Report.Quote> most() {
+  Optional<Report.Quote> highestFlow() {
     Optional<Report.Quote> most =
-        hasFraction || (hasQuarter && !hasFlow) ? mostIfFractions : mostIfFlows;
-    return hasAir || mostNearAir.isEmpty() ? most : more(most, mostNearAir.get());
+        hasFraction || (hasQuarter && !hasFlow) ? highestIfFractions : highestIfFlows;
+    return hasAir || mostNearAir.isEmpty() ? most : higherOf(most, mostNearAir.get());
   }
 
   private static double litres(double percent) {
     return (percent - 20) / 4;
   }
 
-  private static Optional<Report.Quote> more(Optional<Report.Quote> most, Report.Quote next) {
+  private static Optional<Report.Quote> higherOf(Optional<Report.Quote> most, Report.Quote next) {
     return most.filter(one -> one.first().value() >= next.first().value())
         .or(() -> Optional.of(next));
   }

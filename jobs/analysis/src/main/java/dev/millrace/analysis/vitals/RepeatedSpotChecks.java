@@ -15,7 +15,7 @@ final class RepeatedSpotChecks {
   /// being monitored.
   private static final int MAX_REPEATS = 4;
 
-  private boolean diary;
+  private boolean isDiary;
   private int repeats;
 
   /// Decides whether the series is a diary, based on the first intervals between its readings. A
@@ -27,7 +27,7 @@ final class RepeatedSpotChecks {
     long apart =
         LongStream.of(stepMicros).filter(step -> step > SignLimitTracker.SPOT_MICROS).count();
     long monitored = LongStream.of(stepMicros).filter(step -> step <= MONITOR_MICROS).count();
-    diary =
+    isDiary =
         apart >= 2
             && 2 * monitored < brief
             && 4 * brief >= apart
@@ -37,12 +37,12 @@ final class RepeatedSpotChecks {
 
   /// Records the interval before the next reading.
   void add(long stepMicros) {
-    repeats = diary && stepMicros <= MAX_REPEAT_MICROS ? Math.min(repeats, MAX_REPEATS) + 1 : 0;
+    repeats = isDiary && stepMicros <= MAX_REPEAT_MICROS ? Math.min(repeats, MAX_REPEATS) + 1 : 0;
   }
 
   /// Whether the current readings belong to a diary, as opposed to continuous monitoring.
   boolean active() {
-    return diary && repeats <= MAX_REPEATS;
+    return isDiary && repeats <= MAX_REPEATS;
   }
 
   /// Whether an interval is short enough to lie within one sitting.

@@ -20,7 +20,7 @@ final class RestingRate {
   /// have rested during it.
   private static final long MAX_GAP_MICROS = 4 * HOUR_MICROS;
 
-  private final double level;
+  private final double restingLevel;
   private final long allowedMicros;
   private final Timeline timeline;
   private Span window = new Span();
@@ -47,8 +47,8 @@ final class RestingRate {
     }
   }
 
-  private RestingRate(double level, int hours, Timeline timeline) {
-    this.level = Math.rint(level);
+  private RestingRate(double restingLevel, int hours, Timeline timeline) {
+    this.restingLevel = Math.rint(restingLevel);
     this.allowedMicros = hours * HOUR_MICROS;
     this.timeline = timeline;
   }
@@ -78,7 +78,7 @@ final class RestingRate {
       elevated = new Span();
     }
     long observed = Math.min(lengthMicros, SignLimitTracker.SPOT_MICROS);
-    window.add(micros, observed, (value - level) * observed, value, micros);
+    window.add(micros, observed, (value - restingLevel) * observed, value, micros);
     endMicros = micros + lengthMicros;
     if (window.observedMicros >= WINDOW_MICROS) {
       endWindow();
@@ -101,7 +101,7 @@ final class RestingRate {
                 new Report.Episode(
                     Severity.MODERATE,
                     false,
-                    level,
+                    restingLevel,
                     timeline.seconds(elevated.fromMicros),
                     seconds,
                     SignTables.rounded(elevated.excess / 60e6),

@@ -21,7 +21,7 @@ final class SignLimitTracker {
   /// the time between them.
   static final long SPOT_MICROS = 90 * 60_000_000L;
 
-  private final Extremes course = new Extremes();
+  private final Extremes sparklineExtremes = new Extremes();
   private final Column column;
   private final Timeline timeline;
   private final Episodes below;
@@ -54,7 +54,7 @@ final class SignLimitTracker {
   /// @param spot whether the value is a spot check even if another follows soon
   void add(long micros, double value, boolean spot) throws IOException {
     if (micros != heldSinceMicros) {
-      holdUntil(micros, false);
+      flushHeldValues(micros, false);
     }
     heldSinceMicros = micros;
     heldIsSpot = spot;
@@ -89,9 +89,9 @@ final class SignLimitTracker {
     observedMicros += slice.lastMicros() - heldSinceMicros;
     heldSinceMicros = slice.lastMicros();
     held[0] = slice.last();
-    if (slice.min >= lowest && slice.max <= highest && course.covers(heldSinceMicros)) {
-      course.add(heldSinceMicros, slice.min);
-      course.add(heldSinceMicros, slice.max);
+    if (slice.min >= lowest && slice.max <= highest && sparklineExtremes.covers(heldSinceMicros)) {
+      sparklineExtremes.add(heldSinceMicros, slice.min);
+      sparklineExtremes.add(heldSinceMicros, slice.max);
     } else {
       for (int i = 1; i < slice.count; i++) {
         noteExtremes(slice.micros(i), slice.values[i]);
@@ -100,7 +100,7 @@ final class SignLimitTracker {
   }
 
   private void noteExtremes(long micros, double value) {
-    course.add(micros, value);
+    sparklineExtremes.add(micros, value);
     if (value < lowest) {
       lowest = value;
       lowestMicros = micros;
@@ -113,7 +113,7 @@ final class SignLimitTracker {
 
   /// Records that a gap begins, or that the series ends.
   void interrupt(long micros) throws IOException {
-    holdUntil(micros, observedMicros == 0 && micros == heldSinceMicros);
+    flushHeldValues(micros, observedMicros == 0 && micros == heldSinceMicros);
     below.end();
     nearlyBelow.end();
     above.end();
@@ -138,7 +138,7 @@ final class SignLimitTracker {
         .max(Report.Zeros.WORST_LAST);
   }
 
-  private void holdUntil(long micros, boolean single) throws IOException {
+  private void flushHeldValues(long micros, boolean isOnlyReading) throws IOException {
     long whole = micros - heldSinceMicros;
     boolean spot = heldIsSpot || whole > SPOT_MICROS;
     for (int i = 0; i < heldCount; i++) {
@@ -151,9 +151,9 @@ final class SignLimitTracker {
         spotMicros += length;
         length = 0;
       }
-      below.add(heldSinceMicros, held[i], length, single || spot);
-      nearlyBelow.add(heldSinceMicros, held[i], length, single || spot);
-      above.add(heldSinceMicros, held[i], length, single || spot);
+      below.add(heldSinceMicros, held[i], length, isOnlyReading || spot);
+      nearlyBelow.add(heldSinceMicros, held[i], length, isOnlyReading || spot);
+      above.add(heldSinceMicros, held[i], length, isOnlyReading || spot);
       if (oximetry != null && !spot) {
         oximetry.add(held[i], length);
       }
@@ -173,20 +173,20 @@ final class SignLimitTracker {
       long offScale,
       Optional<Report.Lapses> lapses,
       boolean detailed) {
-    boolean timed = 2 * spotMicros <= observedMicros;
+    boolean hasDurations = 2 * spotMicros <= observedMicros;
     Optional<Oximetry> saturation =
-        observedMicros > 0 && timed ? Optional.ofNullable(oximetry) : Optional.empty();
+        observedMicros > 0 && hasDurations ? Optional.ofNullable(oximetry) : Optional.empty();
     var burden =
         new Report.Burden(
             observedMicros / 1e6,
             column.low(),
-            timed ? below.minutes() : Optional.empty(),
-            timed ? below.area() : Optional.empty(),
+            hasDurations ? below.minutes() : Optional.empty(),
+            hasDurations ? below.area() : Optional.empty(),
             column.high(),
-            timed ? above.minutes() : Optional.empty(),
-            timed ? above.area() : Optional.empty(),
-            saturation.flatMap(one -> one.index(3)),
-            saturation.flatMap(one -> one.index(4)));
+            hasDurations ? above.minutes() : Optional.empty(),
+            hasDurations ? above.area() : Optional.empty(),
+            saturation.flatMap(one -> one.desaturationIndex(3)),
+            saturation.flatMap(one -> one.desaturationIndex(4)));
     boolean extremes = detailed && lowest <= highest;
     return new Report.Sign(
         values,
@@ -203,13 +203,13 @@ final class SignLimitTracker {
         offScale,
         saturation.map(one -> one.figures(detailed)),
         lapses,
-        timed ? Optional.empty() : Optional.of(true),
+        hasDurations ? Optional.empty() : Optional.of(true),
         extremes && column.hasLimits()
-            ? Optional.of(course.sparkline(column.name()))
+            ? Optional.of(sparklineExtremes.sparkline(column.name()))
             : Optional.empty());
   }
 
-  private List<Report.Episode> worst(int mostOfLimit) {
+  private List<Report.Episode> worst(int maxPerLimit) {
     boolean mild = below.worst().stream().allMatch(episode -> episode.severity() == Severity.MILD);
     Stream<Report.Episode> low =
         Stream.concat(nearlyBelow.worst().stream().limit(mild ? 1 : 0), below.worst().stream());
@@ -218,7 +218,7 @@ final class SignLimitTracker {
                 Stream.of(resting).flatMap(check -> check.finish().stream()).limit(1),
                 above.worst().stream())
             .sorted(Report.Episode.WORST_FIRST);
-    return Stream.concat(low.limit(mostOfLimit), high.limit(mostOfLimit))
+    return Stream.concat(low.limit(maxPerLimit), high.limit(maxPerLimit))
         .sorted(Report.Episode.WORST_FIRST)
         .toList();
   }

@@ -40,7 +40,7 @@ final class SignSeries {
   private final DataGaps dataGaps;
   private final Trend trend = new Trend();
   private final RepeatedSpotChecks spotChecks = new RepeatedSpotChecks();
-  private final List<Sample> ahead = new ArrayList<>();
+  private final List<Sample> buffered = new ArrayList<>();
   private final long[] steps = new long[NEARBY_STEPS];
 
   /// Whether the sign may be measured only occasionally, as by a cuff, with a placeholder code in
@@ -51,7 +51,7 @@ final class SignSeries {
   private @Nullable ChartWriter chart;
   private boolean lacksChart = true;
   private long drawnMicros = NONE;
-  private boolean measured;
+  private boolean intervalKnown;
   private boolean sparse;
   private long intervalMicros;
   private long lastMoment;
@@ -103,12 +103,12 @@ final class SignSeries {
     return counter;
   }
 
-  /// Whether [#drawOn] has not been called.
+  /// Whether [#setChart] has not been called.
   boolean lacksChart() {
     return lacksChart;
   }
 
-  void drawOn(@Nullable ChartWriter writer) {
+  void setChart(@Nullable ChartWriter writer) {
     chart = writer;
     lacksChart = false;
   }
@@ -123,7 +123,7 @@ final class SignSeries {
     Cells.State state = cells.state(index);
     if (state == Cells.State.OFF_SCALE) {
       offScale++;
-      dataGaps.word(micros, cells.text(index));
+      dataGaps.addOffScaleText(micros, cells.text(index));
     } else if (state == Cells.State.NOT_A_NUMBER) {
       dataGaps.unreadable(micros, cells.text(index));
     }
@@ -144,13 +144,13 @@ final class SignSeries {
     newZeros = 0;
     lastMoment = moment;
     skipped = false;
-    if (measured && ahead.isEmpty() && !isLate(micros)) {
-      take(sample);
+    if (intervalKnown && buffered.isEmpty() && !isLate(micros)) {
+      process(sample);
       return;
     }
-    ahead.add(sample);
-    if (ahead.size() >= (measured ? NEARBY_STEPS + 1 : LOOK_AHEAD)) {
-      takeAhead(NEARBY_STEPS);
+    buffered.add(sample);
+    if (buffered.size() >= (intervalKnown ? NEARBY_STEPS + 1 : LOOK_AHEAD)) {
+      processBuffered(NEARBY_STEPS);
     }
   }
 
@@ -158,8 +158,8 @@ final class SignSeries {
   /// continue this series at its usual interval, and end neither a window nor an episode.
   int endOfSteady(long moment, EvenRows rows, int index, int from, int to) {
     boolean steady =
-        measured
-            && ahead.isEmpty()
+        intervalKnown
+            && buffered.isEmpty()
             && !skipped
             && !spotChecks.active()
             && moment == lastMoment
@@ -202,23 +202,23 @@ final class SignSeries {
 
   /// Processes the buffered cells, stopping at a late cell that has fewer than `needed` cells after
   /// it.
-  private void takeAhead(int needed) throws IOException {
-    if (!measured) {
-      measured = true;
+  private void processBuffered(int needed) throws IOException {
+    if (!intervalKnown) {
+      intervalKnown = true;
       spotChecks.detect(stepsAhead(0, LOOK_AHEAD).toArray());
       useInterval(medianStep(0, LOOK_AHEAD));
       long adjacent =
-          ahead.stream()
+          buffered.stream()
               .skip(1)
               .filter(sample -> sample.emptyBefore() == 0 && !sample.afterCodes())
               .count();
-      sparse = !ahead.isEmpty() && (adjacent == 0 || adjacent * 2 < ahead.size() - 1);
+      sparse = !buffered.isEmpty() && (adjacent == 0 || adjacent * 2 < buffered.size() - 1);
     }
     int next = 0;
-    for (; next < ahead.size(); next++) {
-      long micros = ahead.get(next).micros();
+    for (; next < buffered.size(); next++) {
+      long micros = buffered.get(next).micros();
       if (isLate(micros)) {
-        int after = ahead.size() - next - 1;
+        int after = buffered.size() - next - 1;
         if (after < needed) {
           break;
         }
@@ -227,9 +227,9 @@ final class SignSeries {
           useInterval(later);
         }
       }
-      take(ahead.get(next));
+      process(buffered.get(next));
     }
-    ahead.subList(0, next).clear();
+    buffered.subList(0, next).clear();
   }
 
   /// Returns the median of up to `most` intervals after the buffered cell at `from`, or 0 if there
@@ -241,8 +241,8 @@ final class SignSeries {
   }
 
   private LongStream stepsAhead(int from, int most) {
-    return IntStream.range(from + 1, Math.min(ahead.size(), from + 1 + most))
-        .mapToLong(i -> ahead.get(i).micros() - ahead.get(i - 1).micros())
+    return IntStream.range(from + 1, Math.min(buffered.size(), from + 1 + most))
+        .mapToLong(i -> buffered.get(i).micros() - buffered.get(i - 1).micros())
         .filter(step -> step > 0);
   }
 
@@ -264,12 +264,12 @@ final class SignSeries {
     }
   }
 
-  private void take(Sample sample) throws IOException {
+  private void process(Sample sample) throws IOException {
     long micros = sample.micros();
     double value = sample.value();
     long step = lastCellMicros == NONE ? 0 : micros - lastCellMicros;
     if (step < 0) {
-      endStretch(lastCellMicros);
+      endSection(lastCellMicros);
     }
     if (lastCellMicros == NONE ? micros - firstMicros > intervalMicros / 2 : isLate(micros)) {
       countEmpty(sample.emptyBefore(), sample.afterCodes());
@@ -309,7 +309,7 @@ final class SignSeries {
   }
 
   /// Ends the series, or its part before the clock is set back.
-  private void endStretch(long lastMicros) throws IOException {
+  private void endSection(long lastMicros) throws IOException {
     if (absentMicros != NONE) {
       endGap(lastMicros + intervalMicros);
     }
@@ -372,7 +372,7 @@ final class SignSeries {
   /// @param detailed whether to include full lists, which the report has space for only for its
   ///   first signs
   Report.Sign finish(long moments, long lastMicros, boolean detailed) throws IOException {
-    takeAhead(0);
+    processBuffered(0);
     zerosInGap += newZeros;
     if (lastCellMicros == NONE || lastMicros - lastCellMicros >= intervalMicros) {
       countEmpty(moments - lastMoment, skipped);
@@ -382,7 +382,7 @@ final class SignSeries {
       dataGaps.gap(lastValueMicros + intervalMicros, lastMicros, intervalMicros, false);
       dataGaps.lastValue(lastValueMicros, lastValue, Long.MAX_VALUE);
     }
-    endStretch(lastMicros);
+    endSection(lastMicros);
     if (chart != null) {
       chart.finish();
     }

@@ -25,7 +25,7 @@ record SignTables(
     CsvWriter windows,
     CsvWriter gaps,
     CsvWriter episodes) {
-  private static final int USUAL_WINDOW_SECONDS = 300;
+  private static final int DEFAULT_WINDOW_SECONDS = 300;
 
   static SignTables create(String file, Template template, Timeline timeline, Output output)
       throws IOException {
@@ -78,7 +78,7 @@ record SignTables(
     return new SignTables(
         file,
         timeline,
-        algorithm.flatMap(Template.Algorithm::windowSeconds).orElse(USUAL_WINDOW_SECONDS)
+        algorithm.flatMap(Template.Algorithm::windowSeconds).orElse(DEFAULT_WINDOW_SECONDS)
             * 1_000_000L,
         algorithm.flatMap(Template.Algorithm::gapSeconds),
         algorithm.flatMap(Template.Algorithm::leastEpisodeSeconds).orElse(0.0),

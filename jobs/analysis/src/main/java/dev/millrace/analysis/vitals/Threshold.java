@@ -19,7 +19,7 @@ import java.util.stream.IntStream;
 record Threshold(double level, double seconds, Severity severity) {
   /// How far beyond its limit a sign without published thresholds must be, as a fraction of the
   /// limit.
-  private static final double FAR = 0.15;
+  private static final double DEFAULT_MARGIN = 0.15;
 
   private static final Set<Column.Parameter> DEPEND_ON_AGE =
       Set.of(Column.Parameter.PULSE, Column.Parameter.RESPIRATION, Column.Parameter.SYSTOLIC);
@@ -40,7 +40,7 @@ record Threshold(double level, double seconds, Severity severity) {
             ? List.of()
             : side < 0 ? under(parameter, tables.setting()) : over(parameter, tables.setting());
     if (published.isEmpty()) {
-      double step = side * FAR * Math.abs(limit);
+      double step = side * DEFAULT_MARGIN * Math.abs(limit);
       return List.of(
           new Threshold(limit + step, 60, MODERATE), new Threshold(limit + 2 * step, 60, SEVERE));
     }

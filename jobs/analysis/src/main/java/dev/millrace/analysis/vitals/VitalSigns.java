@@ -64,8 +64,8 @@ public final class VitalSigns implements Algorithm {
   private long firstMicros;
   private long lastMicros;
   private long latestMicros;
-  private long passedMicros;
-  private int stretches;
+  private long elapsedMicros;
+  private int clockSections;
   private int seriesCount;
   private int chartCount;
 
@@ -100,10 +100,10 @@ public final class VitalSigns implements Algorithm {
   @Override
   public void add(Observation observation) throws IOException {
     if (!observation.person().equals(person)) {
-      begin(observation);
+      beginPerson(observation);
     }
-    stretches += observation.micros() < lastMicros ? 1 : 0;
-    passedMicros += Math.max(0, observation.micros() - lastMicros);
+    clockSections += observation.micros() < lastMicros ? 1 : 0;
+    elapsedMicros += Math.max(0, observation.micros() - lastMicros);
     lastMicros = observation.micros();
     latestMicros = Math.max(latestMicros, lastMicros);
     moments += wide ? 1 : 0;
@@ -115,7 +115,7 @@ public final class VitalSigns implements Algorithm {
         texts.add(lastMicros, cells, i);
       }
       if (isSign[field]) {
-        SignSeries own = series(observation.person(), field);
+        SignSeries signSeries = series(observation.person(), field);
         double value = cells.value(i);
         boolean droppedZero = Double.isNaN(value) && cells.number(i) == 0;
         if (!droppedZero || !combined.isInEpisode()) {
@@ -129,12 +129,12 @@ public final class VitalSigns implements Algorithm {
           if (hasRange[field]) {
             frozen.add(field, observation.micros(), value);
           }
-          if (own.lacksChart()) {
-            own.drawOn(chart(field));
+          if (signSeries.lacksChart()) {
+            signSeries.setChart(chart(field));
           }
         }
-        cells.countIn(i, own.counter());
-        own.add(moments, observation.micros(), cells, i);
+        cells.countIn(i, signSeries.counter());
+        signSeries.add(moments, observation.micros(), cells, i);
       }
     }
     zeros.endMoment();
@@ -151,11 +151,11 @@ public final class VitalSigns implements Algorithm {
     for (int from = 0, count = rows.count(); from < count; ) {
       int to = name.equals(person) && !zeros.anyAtZero() ? grid.endOfStep(rows, from) : from;
       for (int i = 0; i < rows.width() && to > from; i++) {
-        SignSeries own = series[rows.field(i)];
+        SignSeries signSeries = series[rows.field(i)];
         to =
-            own == null || texts.isSupply(rows.field(i))
+            signSeries == null || texts.isSupply(rows.field(i))
                 ? from
-                : own.endOfSteady(moments, rows, i, from, to);
+                : signSeries.endOfSteady(moments, rows, i, from, to);
       }
       if (to > from) {
         addColumns(name, rows, from, to);
@@ -168,7 +168,7 @@ public final class VitalSigns implements Algorithm {
 
   private void addColumns(String name, EvenRows rows, int from, int to) throws IOException {
     slice.selectRows(rows, from, to, tables.timeline());
-    passedMicros += slice.lastMicros() - lastMicros;
+    elapsedMicros += slice.lastMicros() - lastMicros;
     lastMicros = slice.lastMicros();
     latestMicros = Math.max(latestMicros, lastMicros);
     moments += slice.count;
@@ -188,18 +188,18 @@ public final class VitalSigns implements Algorithm {
     }
   }
 
-  private void begin(Observation observation) throws IOException {
+  private void beginPerson(Observation observation) throws IOException {
     finish();
     person = observation.person();
     firstMicros = observation.micros();
     lastMicros = firstMicros;
     latestMicros = firstMicros;
-    passedMicros = 0;
+    elapsedMicros = 0;
     moments = 0;
     frozen = new FrozenValues(columns.size());
     zeros = new ZeroReadings(columns, tables);
     texts.clear();
-    stretches = 1;
+    clockSections = 1;
     String other =
         spellings.putIfAbsent(
             observation.person().toLowerCase(Locale.ROOT).replaceAll("[\\s_-]", ""),
@@ -212,12 +212,12 @@ public final class VitalSigns implements Algorithm {
   }
 
   private SignSeries series(String name, int field) {
-    SignSeries own = series[field];
-    if (own == null) {
-      own = new SignSeries(tables, name, columns.get(field), firstMicros);
-      series[field] = own;
+    SignSeries signSeries = series[field];
+    if (signSeries == null) {
+      signSeries = new SignSeries(tables, name, columns.get(field), firstMicros);
+      series[field] = signSeries;
     }
-    return own;
+    return signSeries;
   }
 
   private @Nullable ChartWriter chart(int field) {
@@ -246,12 +246,13 @@ public final class VitalSigns implements Algorithm {
         }
         continue;
       }
-      SignSeries own = series(name, field);
-      figures.put(column.name(), finish(name, field, own));
-      own.finishZeros().ifPresent(zeroStretches::add);
+      SignSeries signSeries = series(name, field);
+      figures.put(column.name(), finish(name, field, signSeries));
+      signSeries.finishZeros().ifPresent(zeroStretches::add);
       interval =
-          interval == 0 || (own.intervalMicros() > 0 && own.intervalMicros() < interval)
-              ? own.intervalMicros()
+          interval == 0
+                  || (signSeries.intervalMicros() > 0 && signSeries.intervalMicros() < interval)
+              ? signSeries.intervalMicros()
               : interval;
     }
     seriesCount += Math.max(1, figures.size());
@@ -269,7 +270,7 @@ public final class VitalSigns implements Algorithm {
             news2 == null ? Optional.empty() : Optional.of(news2.endPerson()),
             Optional.of(tables.timeline().text().apply(firstMicros)),
             Optional.of(tables.timeline().text().apply(latestMicros)),
-            Optional.of((passedMicros + stretches * interval) / 1e6),
+            Optional.of((elapsedMicros + clockSections * interval) / 1e6),
             frozen.finish(tables.timeline(), lastMicros),
             List.copyOf(zeroStretches),
             combined.endPerson(),
@@ -282,10 +283,10 @@ public final class VitalSigns implements Algorithm {
     person = null;
   }
 
-  private Report.Sign finish(String name, int field, SignSeries own) throws IOException {
+  private Report.Sign finish(String name, int field, SignSeries signSeries) throws IOException {
     Column column = columns.get(field);
     String unit = column.unit().orElse("");
-    Report.Sign sign = own.finish(moments, lastMicros, seriesCount < MAX_CHARTS);
+    Report.Sign sign = signSeries.finish(moments, lastMicros, seriesCount < MAX_CHARTS);
     findings.channel(column.name(), unit).add(sign.values());
     String file = chartFiles.get(field);
     if (file != null) {

@@ -11,14 +11,14 @@ import java.util.List;
 /// time window that has a value. Not thread-safe.
 final class Windows {
   private static final int MAX_VALUES = 1 << 19;
-  private static final List<Double> SHARES = List.of(0.05, 0.25, 0.5, 0.75, 0.95);
+  private static final List<Double> PERCENTILES = List.of(0.05, 0.25, 0.5, 0.75, 0.95);
 
   private final SignTables tables;
   private final String person;
   private final Column column;
   private double[] values = new double[16];
   private int count;
-  private long window;
+  private long windowIndex;
 
   Windows(SignTables tables, String person, Column column) {
     this.tables = tables;
@@ -27,10 +27,10 @@ final class Windows {
   }
 
   void add(long micros, double value) throws IOException {
-    long from = window * tables.windowMicros();
+    long from = windowIndex * tables.windowMicros();
     if (micros < from || micros >= from + tables.windowMicros()) {
       flush();
-      window = Math.floorDiv(micros, tables.windowMicros());
+      windowIndex = Math.floorDiv(micros, tables.windowMicros());
     }
     if (count == MAX_VALUES) {
       throw new UnreadableTableException(
@@ -47,7 +47,7 @@ final class Windows {
   /// Returns the first row from `from` on that doesn't fit into the current window.
   int endOfWindow(EvenRows rows, int from) {
     return Math.min(
-        from + values.length - count, rows.countBefore((window + 1) * tables.windowMicros()));
+        from + values.length - count, rows.countBefore((windowIndex + 1) * tables.windowMicros()));
   }
 
   /// Adds values that fit into the current window.
@@ -67,10 +67,11 @@ final class Windows {
     for (int i = 0; i < count; i++) {
       sum += values[i];
     }
-    CsvWriter row = tables.row(tables.windows(), person, column, window * tables.windowMicros());
+    CsvWriter row =
+        tables.row(tables.windows(), person, column, windowIndex * tables.windowMicros());
     row.number(count).number(values[0]).number(values[count - 1]);
     row.number(SignTables.rounded(sum / count));
-    for (double share : SHARES) {
+    for (double share : PERCENTILES) {
       row.number(SignTables.rounded(percentile(share)));
     }
     row.endRow();

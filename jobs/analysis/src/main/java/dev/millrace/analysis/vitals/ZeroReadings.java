@@ -21,10 +21,10 @@ final class ZeroReadings {
   private static final long NONE = Long.MIN_VALUE;
 
   /// The longest period of zeros that may be attributed to a loose sensor: `LOOSE` in general, and
-  /// `LOOSE_PROBE` for an oximeter's probe.
-  private static final long LOOSE = 210 * SECOND;
+  /// `MAX_LOOSE_PROBE_MICROS` for an oximeter's probe.
+  private static final long MAX_LOOSE_MICROS = 210 * SECOND;
 
-  private static final long LOOSE_PROBE = 330 * SECOND;
+  private static final long MAX_LOOSE_PROBE_MICROS = 330 * SECOND;
 
   /// The time constant of the exponential moving average that gives each vital sign's usual value.
   private static final double USUAL_MICROS = 10.0 * MINUTE;
@@ -32,7 +32,7 @@ final class ZeroReadings {
   private final SignTables tables;
   private final @Nullable Sensor[] byField;
   private final List<Sensor> sensors = new ArrayList<>();
-  private int atZero;
+  private int sensorsAtZero;
   private long nowMicros;
 
   private final class Sensor {
@@ -57,8 +57,8 @@ final class ZeroReadings {
     boolean pressureStopped;
     boolean noSignOfLife;
     boolean probeOff;
-    boolean unreplaced;
-    boolean alone;
+    boolean noBackupSensor;
+    boolean noOtherSensorAlive;
     boolean besideFailure;
     long besideAbnormalMicros;
 
@@ -86,9 +86,9 @@ final class ZeroReadings {
       critical = false;
       pressureStopped = false;
       noSignOfLife = false;
-      unreplaced = false;
+      noBackupSensor = false;
       probeOff = false;
-      alone = followsValues;
+      noOtherSensorAlive = followsValues;
       besideFailure = false;
       besideAbnormalMicros = 0;
     }
@@ -169,14 +169,14 @@ final class ZeroReadings {
         sensor.beginStretch();
       }
       sensor.noteFailureOf(sensor);
-      atZero++;
+      sensorsAtZero++;
     }
     sensor.stepMicros = step > 0 ? step : sensor.stepMicros;
     sensor.cellMicros = micros;
   }
 
   boolean anyAtZero() {
-    return atZero > 0;
+    return sensorsAtZero > 0;
   }
 
   /// Adds values that continue those of a sensor, while no sensor reads 0.
@@ -202,11 +202,11 @@ final class ZeroReadings {
   /// Compares each sensor that reads 0 with the other sensors. Call this after all values with the
   /// same time have been added.
   void endMoment() {
-    for (int i = 0; atZero > 0 && i < sensors.size(); i++) {
+    for (int i = 0; sensorsAtZero > 0 && i < sensors.size(); i++) {
       Sensor own = sensors.get(i);
       if (own.isZero() && !any(own.parameter, Sensor::isAlive)) {
-        own.unreplaced = true;
-        if (isExpected(own) && nowMicros - own.zeroMicros <= USUAL_MICROS) {
+        own.noBackupSensor = true;
+        if (shouldReportContinuously(own) && nowMicros - own.zeroMicros <= USUAL_MICROS) {
           compare(own);
         }
       }
@@ -215,7 +215,7 @@ final class ZeroReadings {
 
   private void compare(Sensor own) {
     Predicate<Sensor> stopped =
-        other -> other.isZero() && Math.abs(other.zeroMicros - own.zeroMicros) <= LOOSE;
+        other -> other.isZero() && Math.abs(other.zeroMicros - own.zeroMicros) <= MAX_LOOSE_MICROS;
     // A single loose sensor can't explain losing both saturation and breathing while every pulse
     // continues.
     boolean apnoea =
@@ -226,7 +226,7 @@ final class ZeroReadings {
     own.noSignOfLife |= apnoea;
     boolean abnormal = apnoea;
     for (Sensor other : sensors) {
-      own.alone &= !other.isAlive();
+      own.noOtherSensorAlive &= !other.isAlive();
       if (other.isAlive() && other.isAbnormal()) {
         abnormal = true;
         own.besideFailure = own.besideFailure || other.isFailing();
@@ -261,46 +261,48 @@ final class ZeroReadings {
     return false;
   }
 
-  private void end(Sensor sensor, boolean last) {
+  private void end(Sensor sensor, boolean atEndOfRecording) {
     long toMicros = sensor.cellMicros + sensor.stepMicros;
     long length = toMicros - sensor.fromMicros;
     sensor.allZeroMicros += toMicros - sensor.zeroMicros;
-    if (sensor.unreplaced && length >= 10 * SECOND) {
+    if (sensor.noBackupSensor && length >= 10 * SECOND) {
       var found =
           new Report.Zeros(
               sensor.column.name(),
               tables
                   .timeline()
-                  .stretch(sensor.fromMicros, toMicros, last ? nowMicros : Long.MAX_VALUE),
+                  .stretch(
+                      sensor.fromMicros, toMicros, atEndOfRecording ? nowMicros : Long.MAX_VALUE),
               length / 1e6,
-              context(sensor, length, last));
+              classify(sensor, length, atEndOfRecording));
       sensor.worst =
           Stream.concat(sensor.worst.stream(), Stream.of(found)).max(Report.Zeros.WORST_LAST);
     }
-    if (!last) {
+    if (!atEndOfRecording) {
       // A few values between long stretches of zeros don't count as a recovery.
       sensor.resumeByMicros = toMicros + Math.min(MINUTE, (toMicros - sensor.zeroMicros) / 3);
       sensor.zeroMicros = NONE;
       sensor.valuesInARow = 0;
-      atZero--;
+      sensorsAtZero--;
     }
   }
 
-  private Report.Zeros.Context context(Sensor sensor, long lengthMicros, boolean last) {
+  private Report.Zeros.Context classify(
+      Sensor sensor, long lengthMicros, boolean atEndOfRecording) {
     boolean pulse = sensor.parameter == Column.Parameter.PULSE;
     if (!pulse && (!sensor.followsValues || lengthMicros < MINUTE)) {
       return Report.Zeros.Context.LOOSE_SENSOR;
     }
-    if (sensor.critical || (sensor.worsened && (last || lengthMicros > MINUTE))) {
+    if (sensor.critical || (sensor.worsened && (atEndOfRecording || lengthMicros > MINUTE))) {
       return Report.Zeros.Context.PATIENT_WORSENS;
     }
-    if (sensor.noSignOfLife && lengthMicros > (last ? MINUTE : LOOSE)) {
+    if (sensor.noSignOfLife && lengthMicros > (atEndOfRecording ? MINUTE : MAX_LOOSE_MICROS)) {
       return Report.Zeros.Context.OTHER_SIGNS_STOP;
     }
     if (pulse
-        && sensor.alone
+        && sensor.noOtherSensorAlive
         && !sensor.probeOff
-        && lengthMicros > LOOSE
+        && lengthMicros > MAX_LOOSE_MICROS
         && tables.setting() == Template.Setting.WARD) {
       return Report.Zeros.Context.ONLY_SIGN_STOPS;
     }
@@ -309,14 +311,14 @@ final class ZeroReadings {
           ? Report.Zeros.Context.BESIDE_FAILING_SIGN
           : Report.Zeros.Context.BESIDE_ABNORMAL_SIGN;
     }
-    return isExpected(sensor) && lengthMicros > looseMicros(sensor, last)
+    return shouldReportContinuously(sensor) && lengthMicros > looseMicros(sensor, atEndOfRecording)
         ? Report.Zeros.Context.TOO_LONG
         : Report.Zeros.Context.LOOSE_SENSOR;
   }
 
   /// Whether a sensor should give values all the time. A cuff and the oximeter of a watch do not. A
   /// respiration of 0 is judged as a value unless another sign is 0 too.
-  private boolean isExpected(Sensor sensor) {
+  private boolean shouldReportContinuously(Sensor sensor) {
     return sensor.parameter == Column.Parameter.PULSE
         || (sensor.parameter != Column.Parameter.RESPIRATION
             && sensor.stepMicros <= 2 * MINUTE
@@ -325,16 +327,18 @@ final class ZeroReadings {
 
   /// Returns how long zeros may be attributed to a loose sensor. People take off an oximeter, and
   /// outside a ward any sensor, before they stop the recording.
-  private long looseMicros(Sensor sensor, boolean last) {
+  private long looseMicros(Sensor sensor, boolean atEndOfRecording) {
     if (sensor.pressureStopped) {
       return MINUTE;
     }
     if (sensor.probeOff || sensor.parameter == Column.Parameter.SPO2) {
-      return LOOSE_PROBE;
+      return MAX_LOOSE_PROBE_MICROS;
     }
     boolean hasPulse =
         any(Column.Parameter.PULSE, Sensor::isAlive) || any(Column.Parameter.SPO2, Sensor::isAlive);
-    return last && !hasPulse && tables.setting() == Template.Setting.WARD ? MINUTE : LOOSE;
+    return atEndOfRecording && !hasPulse && tables.setting() == Template.Setting.WARD
+        ? MINUTE
+        : MAX_LOOSE_MICROS;
   }
 
   /// Returns the most serious period of zeros for each sensor.

@@ -111,7 +111,7 @@ final class RedactedInputTest {
   void onlyATableWithoutPersonsLeaves() throws IOException {
     assertThat(shown(BuiltIn.STANDARD, file("a.csv", "Time,HR\n" + ROWS))).isPresent();
     String named = ROWS.replace("\n", ",Doe\n");
-    Template marked = BuiltIn.orJson("{\"version\":1,\"name\":\"t\",\"person\":[\"Who\"]}");
+    Template marked = BuiltIn.fromNameOrJson("{\"version\":1,\"name\":\"t\",\"person\":[\"Who\"]}");
     assertThat(shown(marked, file("a.csv", "Time,HR,Who\n" + named))).isEmpty();
     assertThat(shown(BuiltIn.STANDARD, file("a.csv", "Time,HR,Who\n" + named))).isEmpty();
     assertThat(shown(BuiltIn.STANDARD, file("a.csv", "Time,HR,Patient ID\n" + named))).isEmpty();

@@ -21,7 +21,7 @@ final class ArchiveLabels {
     int baseLength =
         KeyPaths.commonParent(
                 inputs.parts().stream()
-                    .flatMap(ArchiveLabels::named)
+                    .flatMap(ArchiveLabels::requestedPaths)
                     .filter(name -> name.startsWith(SCHEME)))
             .length();
     return EntryNames.FAITHFUL.of(
@@ -33,7 +33,7 @@ final class ArchiveLabels {
             .toList());
   }
 
-  private static Stream<String> named(InputParts.Part part) {
+  private static Stream<String> requestedPaths(InputParts.Part part) {
     return switch (part) {
       case InputParts.Exact exact -> exact.labels().stream();
       case InputParts.Prefixed all -> Stream.of(all.prefix().labelHead() + all.prefix().prefix());

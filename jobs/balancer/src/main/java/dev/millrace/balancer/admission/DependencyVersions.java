@@ -26,10 +26,10 @@ final class DependencyVersions {
   /// Returns the program with all of these files pinned.
   ///
   /// @throws MillraceException NO_SUCH_BUCKET, NO_SUCH_KEY; INVALID_ARGUMENT for too many files
-  static Program fix(Program named, Catalog catalog, InputVersionCache found) {
+  static Program pin(Program named, Catalog catalog, InputVersionCache found) {
     ProgramSettings settings = named.settings();
     Optional<ObjectRef> archive = settings.environmentArchive().map(it -> exact(it, catalog));
-    return fixFiles(named.with(settings.withEnvironmentArchive(archive)), catalog, found);
+    return pinFiles(named.with(settings.withEnvironmentArchive(archive)), catalog, found);
   }
 
   /// Resolves an environment archive to an exact version. The lookup is needed even if a version
@@ -39,11 +39,11 @@ final class DependencyVersions {
     return ObjectRef.of(JobSources.environment(catalog, archive));
   }
 
-  private static Program fixFiles(Program program, Catalog catalog, InputVersionCache found) {
+  private static Program pinFiles(Program program, Catalog catalog, InputVersionCache found) {
     if (program.settings().with().isEmpty()) {
       return program;
     }
-    List<WithFiles> fixed = new ArrayList<>();
+    List<WithFiles> pinned = new ArrayList<>();
     int count = 0;
     for (WithFiles named : program.settings().with()) {
       List<ObjectRef> versions =
@@ -52,11 +52,11 @@ final class DependencyVersions {
       if (count > WithFiles.MOST_FILES) {
         throw MillraceException.invalid(
             "%s: a job can mount at most %s files: specify a smaller folder, or store the files as one archive"
-                .formatted(what(named), WithFiles.MOST_FILES));
+                .formatted(describeOption(named), WithFiles.MOST_FILES));
       }
-      fixed.add(new WithFiles(named.bucket(), named.path(), versions));
+      pinned.add(new WithFiles(named.bucket(), named.path(), versions));
     }
-    return program.with(program.settings().withFiles(fixed));
+    return program.with(program.settings().withFiles(pinned));
   }
 
   /// Lists the current versions that a `--with` option matches, stopping early if there are too
@@ -79,12 +79,12 @@ final class DependencyVersions {
       next = page.next().map(first::from);
     }
     if (versions.isEmpty()) {
-      throw NotFoundErrors.prefix(what(named), named.bucket());
+      throw NotFoundErrors.prefix(describeOption(named), named.bucket());
     }
     return versions;
   }
 
-  private static String what(WithFiles named) {
+  private static String describeOption(WithFiles named) {
     return "--with " + Text.printable(named.name());
   }
 }

@@ -136,15 +136,15 @@ final class EachInputs {
 
   /// Returns the input groups in order, keyed by their output paths.
   ///
-  /// @param folders whether each output is a folder
+  /// @param outputsAreFolders whether each output is a folder
   /// @throws MillraceException INVALID_ARGUMENT or INVALID_KEY if an output's name isn't usable
-  Map<String, InputGroup> byOutput(boolean folders) {
+  Map<String, InputGroup> byOutput(boolean outputsAreFolders) {
     Map<String, InputGroup> byOutput = new LinkedHashMap<>();
     for (InputGroup group : groups) {
       String output = EachNames.output(validated.program(), group.label());
-      ObjectKey place = FileNames.key(validated.key(), output);
-      if (has(validated.bucket(), place)
-          || selects(validated.bucket(), place + (folders ? "/" : ""))) {
+      ObjectKey outputKey = FileNames.key(validated.key(), output);
+      if (isInput(validated.bucket(), outputKey)
+          || selects(validated.bucket(), outputKey + (outputsAreFolders ? "/" : ""))) {
         throw invalid(
             output,
             "this job would also read the output as an input: choose an output outside the inputs");
@@ -172,18 +172,18 @@ final class EachInputs {
     return Stream.concat(Stream.of(group.label()), companions.of(group.label()).stream());
   }
 
-  boolean has(BucketName bucket, ObjectKey key) {
+  boolean isInput(BucketName bucket, ObjectKey key) {
     return names.contains(ObjectRef.current(bucket, key));
   }
 
   /// Whether an earlier job's input falls within this request's folders or prefixes, but is no
   /// longer among its inputs.
-  boolean lacks(ObjectRef earlier, List<KeySelection> localFolders) {
+  boolean isNoLongerInput(ObjectRef earlier, List<KeySelection> localFolders) {
     return localPath(earlier)
         .map(path ->
             !localPaths.contains(path) && localFolders.stream().anyMatch(it -> it.selects(path)))
         .orElseGet(() ->
-            !has(earlier.bucket(), earlier.key())
+            !isInput(earlier.bucket(), earlier.key())
                 && selects(earlier.bucket(), earlier.key().value()));
   }
 

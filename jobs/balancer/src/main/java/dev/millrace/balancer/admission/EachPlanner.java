@@ -66,42 +66,45 @@ public final class EachPlanner {
   ///   inputs to compute are too many for one job
   public Plan plan(ValidatedRequest validated, JobRequest request) {
     EachInputs inputs = new EachInputs(catalog, validated);
-    boolean folders = writesFolders(validated.program());
-    Map<String, InputGroup> wanted = inputs.byOutput(folders);
+    boolean outputsAreFolders = writesFolders(validated.program());
+    Map<String, InputGroup> inputsByOutput = inputs.byOutput(outputsAreFolders);
     List<KeySelection> localFolders = request.orphans().localFolders();
     var folder = new OutputFolder(catalog, validated.bucket(), validated.key(), validated.owner());
     OutputFolder.Contents stored =
         folder.read(
-            wanted.keySet(),
+            inputsByOutput.keySet(),
             !request.prefixes().isEmpty() || !localFolders.isEmpty(),
-            key -> inputs.has(validated.bucket(), key));
+            key -> inputs.isInput(validated.bucket(), key));
     List<OutputSet> orphans =
         stored.sets().stream()
             .filter(set ->
-                !wanted.containsKey(set.path()) && inputs.lacks(set.source().main(), localFolders))
+                !inputsByOutput.containsKey(set.path())
+                    && inputs.isNoLongerInput(set.source().main(), localFolders))
             .toList();
     boolean prune = request.orphans().prune();
     List<ObjectRef> pruned =
         prune ? orphans.stream().flatMap(set -> set.files().stream()).toList() : List.of();
     Set<String> unmatched = inputs.unmatched();
     requirePrefixes(validated, orphans);
-    if (wanted.isEmpty() && !unmatched.isEmpty() && pruned.isEmpty()) {
+    if (inputsByOutput.isEmpty() && !unmatched.isEmpty() && pruned.isEmpty()) {
       throw noMatch(unmatched);
     }
 
     boolean mayReuse = request.reuse() == JobRequest.Reuse.ALLOWED;
-    Set<String> upToDate = mayReuse ? upToDate(validated, wanted, folder, stored.sets()) : Set.of();
+    Set<String> upToDate =
+        mayReuse ? upToDate(validated, inputsByOutput, folder, stored.sets()) : Set.of();
     List<String> notes =
-        notes(upToDate.size(), unmatched, folders ? stored.foreignFiles() : List.of());
-    if (!folders) {
-      clashNote(stored, wanted.keySet()).ifPresent(notes::add);
+        notes(upToDate.size(), unmatched, outputsAreFolders ? stored.foreignFiles() : List.of());
+    if (!outputsAreFolders) {
+      clashNote(stored, inputsByOutput.keySet()).ifPresent(notes::add);
     }
-    wanted.keySet().removeAll(upToDate);
-    replacementNote(validated, wanted, stored.sets()).ifPresent(notes::add);
+    inputsByOutput.keySet().removeAll(upToDate);
+    replacementNote(validated, inputsByOutput, stored.sets()).ifPresent(notes::add);
     // Reusing a recorded result would only add its files to the existing ones, not replace them.
     boolean replacesSets =
         stored.sets().stream()
-            .anyMatch(set -> wanted.containsKey(set.path()) && (folders || set.isFolder()));
+            .anyMatch(set ->
+                inputsByOutput.containsKey(set.path()) && (outputsAreFolders || set.isFolder()));
     earlierNote(stored.sets(), upToDate).ifPresent(notes::add);
     // For a local folder, the command line reports the orphaned local files itself.
     if (!orphans.isEmpty() && !validated.bucket().equals(BucketName.INPUTS)) {
@@ -109,7 +112,7 @@ public final class EachPlanner {
           EachNames.orphanNote(orphans.stream().map(OutputSet::path).distinct().toList(), prune));
     }
     return new Plan(
-        jobFor(validated, inputs, wanted.values()),
+        jobFor(validated, inputs, inputsByOutput.values()),
         mayReuse && replacesSets ? JobRequest.Reuse.FRESH : request.reuse(),
         pruned,
         notes);
@@ -132,7 +135,7 @@ public final class EachPlanner {
           && pruned.stream()
               .map(set -> set.source().main())
               .noneMatch(gone -> prefix.selects(gone.bucket(), gone.key().value()))) {
-        throw Prefixes.nothing(prefix);
+        throw Prefixes.noMatchError(prefix);
       }
     }
   }
@@ -144,7 +147,7 @@ public final class EachPlanner {
   }
 
   private static List<String> notes(
-      int upToDate, Set<String> unmatched, List<String> foreignFiles) {
+      int upToDate, Set<String> unmatched, List<String> unrelatedFiles) {
     List<String> notes = new ArrayList<>();
     if (upToDate > 0) {
       notes.add(
@@ -156,12 +159,12 @@ public final class EachPlanner {
           "skipped files that don't match either side of --companion: "
               + EachNames.listed(unmatched));
     }
-    if (!foreignFiles.isEmpty()) {
+    if (!unrelatedFiles.isEmpty()) {
       notes.add(
           "the output folders contain %s that your jobs didn't write or that changed afterwards (%s): these are kept unless an output has the same name"
               .formatted(
-                  foreignFiles.size() == 1 ? "1 file" : foreignFiles.size() + " files",
-                  EachNames.listed(foreignFiles)));
+                  unrelatedFiles.size() == 1 ? "1 file" : unrelatedFiles.size() + " files",
+                  EachNames.listed(unrelatedFiles)));
     }
     return notes;
   }
@@ -183,10 +186,10 @@ public final class EachPlanner {
   /// Returns a note listing the output folders to be replaced whose files came from another program
   /// or input file.
   private static Optional<String> replacementNote(
-      ValidatedRequest validated, Map<String, InputGroup> wanted, List<OutputSet> sets) {
+      ValidatedRequest validated, Map<String, InputGroup> inputsByOutput, List<OutputSet> sets) {
     Set<String> replaced = new HashSet<>();
     for (OutputSet set : sets) {
-      InputGroup next = wanted.get(set.path());
+      InputGroup next = inputsByOutput.get(set.path());
       if (next != null
           && set.isFolder()
           && !(sameName(set.source().main(), next.main())
@@ -225,29 +228,31 @@ public final class EachPlanner {
 
   private Set<String> upToDate(
       ValidatedRequest validated,
-      Map<String, InputGroup> wanted,
+      Map<String, InputGroup> inputsByOutput,
       OutputFolder folder,
       List<OutputSet> sets) {
-    Map<JobId, Boolean> alike = new HashMap<>();
+    Map<JobId, Boolean> reusableByJob = new HashMap<>();
     LostChunks losses = knownLosses.get();
-    boolean anyLost = losses.possible();
+    boolean anyLost = losses.anyMayBeLost();
     List<OutputSet> matching =
         sets.stream().collect(Collectors.groupingBy(OutputSet::path)).values().stream()
             .filter(samePath -> samePath.size() == 1)
             .map(List::getFirst)
             .filter(set ->
-                wanted.containsKey(set.path()) && set.source().isSame(wanted.get(set.path())))
+                inputsByOutput.containsKey(set.path())
+                    && set.source().isSame(inputsByOutput.get(set.path())))
             .filter(set ->
-                alike.computeIfAbsent(set.writer().id(), _ -> isLike(set.writer(), validated)))
+                reusableByJob.computeIfAbsent(
+                    set.writer().id(), _ -> isReusableFor(set.writer(), validated)))
             .filter(set ->
                 !anyLost || set.files().stream().noneMatch(file -> losses.affect(file, catalog)))
             .toList();
-    return folder.whole(matching).map(OutputSet::path).collect(Collectors.toSet());
+    return folder.completeSets(matching).map(OutputSet::path).collect(Collectors.toSet());
   }
 
   /// Whether an earlier job ran an equivalent program, and its outputs may be reused. Only jobs
   /// that were given a result key (the digest under which a result is recorded for reuse) qualify.
-  private boolean isLike(JobInfo job, ValidatedRequest validated) {
+  private boolean isReusableFor(JobInfo job, ValidatedRequest validated) {
     return job.provenance()
             .filter(from -> from.result().isPresent())
             .map(from -> ResultKey.kin(job.spec().program(), from.program(), false))

@@ -22,7 +22,7 @@ public final class InputContents {
 
   private static final int EXTENT_BYTES = 128;
 
-  private final List<Stored> first = new ArrayList<>();
+  private final List<Stored> cached = new ArrayList<>();
   private final List<Long> sizes = new ArrayList<>();
   private long keptBytes;
 
@@ -37,8 +37,8 @@ public final class InputContents {
   private void add(Stored found) {
     sizes.add(found.sizeBytes());
     keptBytes += weightBytes(found);
-    if (first.isEmpty() || keptBytes <= KEPT_BYTES) {
-      first.add(found);
+    if (cached.isEmpty() || keptBytes <= KEPT_BYTES) {
+      cached.add(found);
     }
   }
 
@@ -58,6 +58,6 @@ public final class InputContents {
 
   /// Returns an input's storage description, if it is cached here.
   public Optional<Stored> kept(int input) {
-    return input < first.size() ? Optional.of(first.get(input)) : Optional.empty();
+    return input < cached.size() ? Optional.of(cached.get(input)) : Optional.empty();
   }
 }

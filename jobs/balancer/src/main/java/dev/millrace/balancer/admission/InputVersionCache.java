@@ -16,7 +16,7 @@ import java.util.Set;
 /// links, for a warning. Holds at most [InputContents#KEPT_BYTES]. Several threads may read it once
 /// nothing more is being added.
 final class InputVersionCache {
-  private final Map<ObjectRef, Stored> kept = new HashMap<>();
+  private final Map<ObjectRef, Stored> cache = new HashMap<>();
   private final Set<String> links = new HashSet<>();
   private long keptBytes;
 
@@ -27,7 +27,7 @@ final class InputVersionCache {
     ObjectRef ref = remember(version);
     keptBytes += InputContents.weightBytes(version.stored());
     if (keptBytes <= InputContents.KEPT_BYTES) {
-      kept.put(ref, version.stored());
+      cache.put(ref, version.stored());
     }
     return ref;
   }
@@ -54,6 +54,6 @@ final class InputVersionCache {
   }
 
   Optional<Stored> of(ObjectRef ref) {
-    return Optional.ofNullable(kept.get(ref));
+    return Optional.ofNullable(cache.get(ref));
   }
 }

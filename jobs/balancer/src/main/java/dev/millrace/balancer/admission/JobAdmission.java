@@ -48,14 +48,14 @@ public final class JobAdmission {
   static final int MAX_INPUTS = 100_000;
 
   /// The maximum number of input prefixes in a request.
-  static final int PREFIXES = 1000;
+  static final int MAX_PREFIXES = 1000;
 
   /// The maximum length of a label in UTF-8 bytes, which equals the longest path on Linux.
-  static final int LABEL_BYTES = (int) (4 * ByteUnits.KIB);
+  static final int MAX_LABEL_BYTES = (int) (4 * ByteUnits.KIB);
 
   /// The maximum total size of a job's labels and keys in UTF-8 bytes. The job must fit into one
   /// entry of the catalog's log.
-  static final long TEXT_BYTES = 8 * ByteUnits.MIB;
+  static final long MAX_TEXT_BYTES = 8 * ByteUnits.MIB;
 
   /// The number of concurrent input lookups in a cluster, where each query waits for the masters.
   private static final int LOOKUPS_AT_ONCE = 32;
@@ -91,7 +91,7 @@ public final class JobAdmission {
 
     /// The digest shared by all jobs that can reuse parts of each other's results.
     public Sha256 kin() {
-      boolean several = spec.inputs().size() > 1 && call.tellsOneInputFromSeveral();
+      boolean several = spec.inputs().size() > 1 && call.outputDependsOnInputCount();
       return ResultKey.owned(ResultKey.kin(spec.program(), digest, several), spec.owner());
     }
   }
@@ -122,7 +122,7 @@ public final class JobAdmission {
     /// Returns a warning if some inputs are symbolic links. There is none for a program that
     /// creates an archive, because it stores them as links.
     public Optional<String> linkNote() {
-      return call.archives() ? Optional.empty() : found.linkNote();
+      return call.createsArchive() ? Optional.empty() : found.linkNote();
     }
 
     /// The key under which the job's result is recorded for reuse.
@@ -142,7 +142,7 @@ public final class JobAdmission {
             .map(step -> steps.complete(id, given, step))
             .orElse(given);
     InputVersionCache found = new InputVersionCache();
-    Program program = DependencyVersions.fix(request.program(), catalog, found);
+    Program program = DependencyVersions.pin(request.program(), catalog, found);
     ProgramText.check(program);
     EachInputs.checkOptions(request);
     checkCallGroup(request);
@@ -164,8 +164,8 @@ public final class JobAdmission {
     BucketName bucket = request.outputBucket().orElse(BucketName.RESULTS);
     if (request.outputBucket().isPresent()) {
       // The outputs for a local folder are held in the same bucket as uploaded local files.
-      boolean copies = bucket.equals(BucketName.INPUTS) && program.settings().each();
-      if (bucket.system() && !copies) {
+      boolean isForLocalFolder = bucket.equals(BucketName.INPUTS) && program.settings().each();
+      if (bucket.system() && !isForLocalFolder) {
         throw new MillraceException(
             ErrorCode.INVALID_BUCKET_NAME,
             "output '"
@@ -223,7 +223,7 @@ public final class JobAdmission {
     int from = 0;
     for (PrefixInput prefix : request.prefixes()) {
       parts.addAll(exact(request, from, prefix.before(), found));
-      parts.add(prefixes.list(prefix, call.archives(), request.orphans().prune(), found));
+      parts.add(prefixes.list(prefix, call.createsArchive(), request.orphans().prune(), found));
       from = prefix.before();
     }
     parts.addAll(exact(request, from, request.inputs().size(), found));
@@ -236,8 +236,9 @@ public final class JobAdmission {
       return List.of();
     }
     List<ObjectRef> named = request.inputs().subList(from, to);
-    List<ObjectRef> open = named.stream().filter(input -> input.version().isEmpty()).toList();
-    Iterator<ObjectRef> fixed = lookUp(open, this::find).map(found::add).toList().iterator();
+    List<ObjectRef> unversioned =
+        named.stream().filter(input -> input.version().isEmpty()).toList();
+    Iterator<ObjectRef> fixed = lookUp(unversioned, this::find).map(found::add).toList().iterator();
     List<ObjectRef> refs =
         named.stream().map(input -> input.version().isPresent() ? input : fixed.next()).toList();
     return List.of(new InputParts.Exact(refs, request.labels().subList(from, to)));
@@ -249,7 +250,7 @@ public final class JobAdmission {
         new JobSpec(
             validated.program(),
             validated.inputs().refs(),
-            validated.call().archives()
+            validated.call().createsArchive()
                 ? ArchiveLabels.of(validated.inputs())
                 : validated.inputs().labels(),
             validated.bucket(),
@@ -323,7 +324,7 @@ public final class JobAdmission {
   }
 
   private StoredVersion find(ObjectRef input) {
-    return JobSources.accepted(catalog, input, JobSources::input);
+    return JobSources.findFollowingMoves(catalog, input, JobSources::input);
   }
 
   private void checkShipped(Program program) {
@@ -358,14 +359,14 @@ public final class JobAdmission {
         && !request.program().isStep()) {
       throw invalid("inputs", "none given", "specify at least one");
     }
-    if (request.prefixes().size() > PREFIXES) {
+    if (request.prefixes().size() > MAX_PREFIXES) {
       throw invalid(
           "prefixes",
-          request.prefixes().size() + " are more than the " + PREFIXES + " a job may have",
+          request.prefixes().size() + " are more than the " + MAX_PREFIXES + " a job may have",
           "split the inputs among several jobs");
     }
     if (!request.program().settings().each()) { // --each counts only new inputs
-      checkMost(request.inputs().size(), request.program(), call);
+      checkProgramInputLimit(request.inputs().size(), request.program(), call);
     }
     if (request.labels().size() != request.inputs().size()) {
       throw invalid(
@@ -390,11 +391,11 @@ public final class JobAdmission {
   /// Rejects a job whose inputs exceed the limits on their number or on the total length of their
   /// names.
   static void checkSize(ValidatedRequest validated, List<ObjectRef> inputs, List<String> labels) {
-    checkMost(inputs.size(), validated.program(), validated.call());
+    checkProgramInputLimit(inputs.size(), validated.program(), validated.call());
     checkInputs(inputs, labels, validated.program());
   }
 
-  private static void checkMost(int inputs, Program program, Call call) {
+  private static void checkProgramInputLimit(int inputs, Program program, Call call) {
     if (inputs > call.mostInputs()) {
       throw tooMany(
           program,
@@ -405,11 +406,11 @@ public final class JobAdmission {
 
   private static int checkLabel(String label) {
     int length = label.getBytes(UTF_8).length;
-    if (length > LABEL_BYTES || label.indexOf('\0') >= 0) {
+    if (length > MAX_LABEL_BYTES || label.indexOf('\0') >= 0) {
       throw invalid(
           "label '" + Text.printable(label) + "'",
-          length > LABEL_BYTES
-              ? "it is " + length + " bytes long, but the limit is " + LABEL_BYTES
+          length > MAX_LABEL_BYTES
+              ? "it is " + length + " bytes long, but the limit is " + MAX_LABEL_BYTES
               : "it has a NUL character",
           "use another name");
     }
@@ -425,11 +426,11 @@ public final class JobAdmission {
     for (int i = 0; i < labels.size(); i++) {
       textBytes += checkLabel(labels.get(i)) + inputs.get(i).key().utf8().length;
     }
-    if (textBytes > TEXT_BYTES) {
+    if (textBytes > MAX_TEXT_BYTES) {
       throw tooMany(
           program,
           "their names have %s bytes, more than the %s a job may have"
-              .formatted(textBytes, TEXT_BYTES));
+              .formatted(textBytes, MAX_TEXT_BYTES));
     }
   }
 

@@ -36,7 +36,7 @@ final class KnownWorkers implements Workers.Listener {
   private static final Program ANY_COMMAND =
       new Program.Executable("true", Program.Cut.LINES, Optional.empty(), false, List.of());
 
-  private static final Executor TESTS =
+  private static final Executor TEST_EXECUTOR =
       test -> Thread.ofVirtual().name("millrace-sandbox-test").start(test);
 
   /// A sandbox that has passed its self-test.
@@ -61,7 +61,7 @@ final class KnownWorkers implements Workers.Listener {
   private final Map<NodeId, CompletableFuture<TestedSandbox>> tests = new HashMap<>();
 
   @GuardedBy("this")
-  private boolean commandsRun;
+  private boolean testNewWorkers;
 
   @Override
   public void offered(Worker worker) {
@@ -76,7 +76,9 @@ final class KnownWorkers implements Workers.Listener {
     if (before != null && before.offer().equipment().sandboxLevel().isPresent()) {
       tests.remove(known.node()); // The worker may have restarted at another level.
     }
-    if (commandsRun && !known.offer().foreign() && known.offer().equipment().sandbox().isEmpty()) {
+    if (testNewWorkers
+        && !known.offer().foreign()
+        && known.offer().equipment().sandbox().isEmpty()) {
       var _ = test(known);
     }
   }
@@ -127,7 +129,7 @@ final class KnownWorkers implements Workers.Listener {
   /// @return the tests in the order of [#all]. A test can fail with SANDBOX_INCOMPLETE, or because
   ///   its node is unreachable
   synchronized Map<NodeId, CompletableFuture<TestedSandbox>> testSandboxes() {
-    commandsRun = true;
+    testNewWorkers = true;
     Map<NodeId, CompletableFuture<TestedSandbox>> started = new LinkedHashMap<>();
     for (KnownWorker known : all()) {
       if (!known.offer().foreign() && known.offer().equipment().sandboxLevel().isEmpty()) {
@@ -145,7 +147,7 @@ final class KnownWorkers implements Workers.Listener {
             last != null && !last.isCompletedExceptionally()
                 ? last
                 : CompletableFuture.supplyAsync(
-                    () -> probe(known.worker(), SandboxLevel.FULL), TESTS));
+                    () -> probe(known.worker(), SandboxLevel.FULL), TEST_EXECUTOR));
   }
 
   /// Finds the strongest level, from `level` down, at which a worker accepts a command. A worker of

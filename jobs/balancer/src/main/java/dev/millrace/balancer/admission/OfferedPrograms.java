@@ -43,7 +43,7 @@ import org.slf4j.LoggerFactory;
 public final class OfferedPrograms implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(OfferedPrograms.class);
 
-  private final Programs own;
+  private final Programs localPrograms;
   private final Workers workers;
   private final boolean inCluster;
   private final KnownWorkers known = new KnownWorkers();
@@ -54,11 +54,11 @@ public final class OfferedPrograms implements AutoCloseable {
   /// @param notLimited the resources whose limits at least one of the job's workers can't enforce
   record Prepared(Call call, Sha256 digest, List<String> notLimited) {}
 
-  /// @param own the balancer's own programs. In a cluster they include no plug-ins, and their
-  ///   sandbox isn't used
-  public OfferedPrograms(Programs own, Workers workers, boolean inCluster) {
+  /// @param localPrograms the balancer's own programs. In a cluster they include no plug-ins, and
+  ///   their sandbox isn't used
+  public OfferedPrograms(Programs localPrograms, Workers workers, boolean inCluster) {
     this.inCluster = inCluster;
-    this.own = own;
+    this.localPrograms = localPrograms;
     this.workers = workers;
     this.watch = workers.watch(known);
   }
@@ -72,16 +72,17 @@ public final class OfferedPrograms implements AutoCloseable {
       requireCapacity(program, options.limits());
     }
     if (!inCluster) {
-      Call call = own.call(program, options);
-      return new Prepared(call, own.digest(program), call.notLimited());
+      Call call = localPrograms.call(program, options);
+      return new Prepared(call, localPrograms.digest(program), call.notLimited());
     }
     return switch (program) {
       case Program.Executable _ ->
-          new Prepared(plan(program, options), own.digest(program), notLimited(program, options));
+          new Prepared(
+              plan(program, options), localPrograms.digest(program), notLimited(program, options));
       case Program.Instruction instruction ->
           isOwn(instruction.name())
-              ? ofBalancer(instruction, options)
-              : described(instruction, options, onlyVersion(instruction.name()));
+              ? prepareBuiltIn(instruction, options)
+              : prepareFromWorker(instruction, options, onlyVersion(instruction.name()));
     };
   }
 
@@ -98,34 +99,37 @@ public final class OfferedPrograms implements AutoCloseable {
     if (program instanceof Program.Instruction instruction && !isOwn(instruction.name())) {
       List<String> offered = versions(instruction.name()).digests();
       boolean replaced = !offered.isEmpty() && !offered.contains(digest.toString());
-      return described(instruction, options, replaced ? offered.getFirst() : digest.toString());
+      return prepareFromWorker(
+          instruction, options, replaced ? offered.getFirst() : digest.toString());
     }
     if (program.startsProcesses() && !options.unsandboxed()) {
       known.testSandboxes();
     }
-    return new Prepared(plan(program, options), own.digest(program), List.of());
+    return new Prepared(plan(program, options), localPrograms.digest(program), List.of());
   }
 
   /// Binds a program to its arguments for planning only. The call is marked as unsandboxed, so that
   /// it doesn't depend on this machine's sandbox.
   private Call plan(Program program, JobOptions options) {
-    return own.call(program, new JobOptions(options.limits(), true, options.priority()));
+    return localPrograms.call(program, new JobOptions(options.limits(), true, options.priority()));
   }
 
-  private Prepared ofBalancer(Program.Instruction program, JobOptions options) {
-    Sha256 digest = own.digest(program);
+  private Prepared prepareBuiltIn(Program.Instruction program, JobOptions options) {
+    Sha256 digest = localPrograms.digest(program);
     ProgramVersions versions = versions(program.name());
     if (!versions.digests().isEmpty() && !versions.digests().contains(digest.toString())) {
-      throw versions.notOfBalancer();
+      throw versions.balancerDiffersError();
     }
 
     return new Prepared(plan(program, options), digest, notLimited(program, options));
   }
 
-  private Prepared described(Program.Instruction program, JobOptions options, String digest) {
+  private Prepared prepareFromWorker(
+      Program.Instruction program, JobOptions options, String digest) {
     ProgramTraits traits = ask(program.name(), digest, worker -> worker.describe(program, options));
     Call call =
-        RemoteProgramCall.of(traits).orElseThrow(() -> versions(program.name()).notOfBalancer());
+        RemoteProgramCall.of(traits)
+            .orElseThrow(() -> versions(program.name()).balancerDiffersError());
     return new Prepared(call, traits.digest(), List.of());
   }
 
@@ -198,7 +202,7 @@ public final class OfferedPrograms implements AutoCloseable {
   /// @throws MillraceException SANDBOX_INCOMPLETE if no worker's sandbox can be used
   SortedSet<SandboxLevel> sandboxLevels(Predicate<SandboxLevel> sufficient) {
     if (!inCluster) {
-      return new TreeSet<>(Set.of(own.sandboxLevel()));
+      return new TreeSet<>(Set.of(localPrograms.sandboxLevel()));
     }
     if (knownLevels().stream().noneMatch(sufficient)) {
       workers.awaitKnown();
@@ -271,20 +275,20 @@ public final class OfferedPrograms implements AutoCloseable {
   /// @throws MillraceException NO_SUCH_PROGRAM, UNAVAILABLE
   public InstructionInfo info(String name) {
     return !inCluster || isOwn(name)
-        ? own.instructions().find(name).info()
-        : ask(name, offered(name).digests().getFirst(), worker -> worker.instruction(name));
+        ? localPrograms.instructions().find(name).info()
+        : ask(name, requireVersions(name).digests().getFirst(), worker -> worker.instruction(name));
   }
 
   private String onlyVersion(String name) {
-    ProgramVersions versions = offered(name);
+    ProgramVersions versions = requireVersions(name);
     if (versions.digests().size() > 1) {
-      throw versions.differ();
+      throw versions.workersDifferError();
     }
     return versions.digests().getFirst();
   }
 
   /// Returns the offered versions of an instruction, and fails if there are none.
-  private ProgramVersions offered(String name) {
+  private ProgramVersions requireVersions(String name) {
     if (versions(name).digests().isEmpty()) {
       workers.awaitKnown();
     }
@@ -321,13 +325,13 @@ public final class OfferedPrograms implements AutoCloseable {
 
   private SortedSet<String> names() {
     SortedSet<String> names = new TreeSet<>();
-    own.instructions().infos().forEach(info -> names.add(info.name()));
+    localPrograms.instructions().infos().forEach(info -> names.add(info.name()));
     offers().forEach(offer -> names.addAll(offer.equipment().programs().keySet()));
     return names;
   }
 
   private boolean isOwn(String name) {
-    return own.instructions().has(name);
+    return localPrograms.instructions().has(name);
   }
 
   private ProgramVersions versions(String name) {

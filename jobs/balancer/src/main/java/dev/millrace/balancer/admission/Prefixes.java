@@ -20,23 +20,27 @@ import java.util.Optional;
 /// Expands input prefixes into the objects that they match. Thread-safe.
 final class Prefixes {
   private final Catalog catalog;
-  private final int mostInputs;
+  private final int maxInputs;
 
-  /// @param mostInputs the maximum number of objects that one prefix may match
-  Prefixes(Catalog catalog, int mostInputs) {
+  /// @param maxInputs the maximum number of objects that one prefix may match
+  Prefixes(Catalog catalog, int maxInputs) {
     this.catalog = catalog;
-    this.mostInputs = mostInputs;
+    this.maxInputs = maxInputs;
   }
 
   /// Lists the current versions of the objects under a prefix.
   ///
-  /// @param folders whether folder markers count as inputs
+  /// @param includeFolderMarkers whether folder markers count as inputs
   /// @throws MillraceException NO_SUCH_BUCKET; NO_SUCH_KEY if nothing matches; INVALID_ARGUMENT if
   ///   too many objects match
-  Prefixed list(PrefixInput prefix, boolean folders, boolean mayBeEmpty, InputVersionCache found) {
-    List<ObjectRef> refs = refs(prefix, folders, found);
+  Prefixed list(
+      PrefixInput prefix,
+      boolean includeFolderMarkers,
+      boolean mayBeEmpty,
+      InputVersionCache found) {
+    List<ObjectRef> refs = refs(prefix, includeFolderMarkers, found);
     if (refs.isEmpty() && !mayBeEmpty) {
-      throw nothing(prefix);
+      throw noMatchError(prefix);
     }
     return new Prefixed(
         prefix,
@@ -45,7 +49,8 @@ final class Prefixes {
         refs);
   }
 
-  private List<ObjectRef> refs(PrefixInput prefix, boolean folders, InputVersionCache found) {
+  private List<ObjectRef> refs(
+      PrefixInput prefix, boolean includeFolderMarkers, InputVersionCache found) {
     List<ObjectRef> refs = new ArrayList<>();
     Optional<ListRequest> next = Optional.of(ListRequest.all(prefix.bucket(), prefix.prefix()));
     while (next.isPresent()) {
@@ -55,14 +60,14 @@ final class Prefixes {
         if (prefix.only().isPresent() && !prefix.only().get().selects(listed.key().value())) {
           continue;
         }
-        if (folders || !listed.folderMarker()) {
+        if (includeFolderMarkers || !listed.folderMarker()) {
           refs.add(found.remember(listed.in(prefix.bucket()), listed.file()));
         }
       }
-      if (refs.size() > mostInputs) {
+      if (refs.size() > maxInputs) {
         throw MillraceException.invalid(
             "%s: it matches more than the %s inputs a job may have: split the inputs among several jobs"
-                .formatted(name(prefix), mostInputs));
+                .formatted(name(prefix), maxInputs));
       }
       next = page.next().map(request::from);
     }
@@ -70,7 +75,7 @@ final class Prefixes {
   }
 
   /// Returns the error for a prefix that matches nothing.
-  static MillraceException nothing(PrefixInput prefix) {
+  static MillraceException noMatchError(PrefixInput prefix) {
     return prefix.only().isPresent()
         ? NotFoundErrors.selected(name(prefix), prefix.bucket())
         : NotFoundErrors.prefix(name(prefix), prefix.bucket());

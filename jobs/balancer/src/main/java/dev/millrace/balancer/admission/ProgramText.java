@@ -20,13 +20,13 @@ public final class ProgramText {
   static final long MAX_BYTES = ByteUnits.MIB;
 
   /// The size limit for the prefix that identifies the first or last line of a record.
-  static final int RECORD_END_BYTES = (int) (4 * ByteUnits.KIB);
+  static final int MAX_LINE_PREFIX_BYTES = (int) (4 * ByteUnits.KIB);
 
   /// The additional size allowed for the names and versions of a long list of `--with` files.
   private static final long MAX_FILE_LIST_BYTES = 6 * ByteUnits.MIB;
 
   /// The overhead counted for each argument, in addition to its bytes.
-  private static final int EACH_BYTES = 16;
+  private static final int ARGUMENT_OVERHEAD_BYTES = 16;
 
   private ProgramText() {}
 
@@ -50,7 +50,7 @@ public final class ProgramText {
                   named(program),
                   ByteUnits.format(bytes),
                   ByteUnits.format(MAX_BYTES),
-                  EACH_BYTES,
+                  ARGUMENT_OVERHEAD_BYTES,
                   remedy(program)));
     }
     if (program instanceof Program.Executable executable) {
@@ -61,10 +61,10 @@ public final class ProgramText {
   }
 
   private static void checkLine(String what, String text) {
-    if (utf8(text) > RECORD_END_BYTES) {
+    if (utf8Length(text) > MAX_LINE_PREFIX_BYTES) {
       throw MillraceException.invalid(
           "%s: it has more than %s bytes: specify only the beginning of that line"
-              .formatted(what, RECORD_END_BYTES));
+              .formatted(what, MAX_LINE_PREFIX_BYTES));
     }
   }
 
@@ -87,29 +87,37 @@ public final class ProgramText {
 
   public static long bytes(Program program) {
     return ownBytes(program)
-        + program.settings().step().stream().flatMap(Step::texts).mapToLong(ProgramText::each).sum()
-        + program.settings().withVersions().stream().mapToLong(file -> each(file.toString())).sum()
-        + program.settings().words().stream().mapToLong(ProgramText::each).sum();
+        + program.settings().step().stream()
+            .flatMap(Step::texts)
+            .mapToLong(ProgramText::argumentBytes)
+            .sum()
+        + program.settings().withVersions().stream()
+            .mapToLong(file -> argumentBytes(file.toString()))
+            .sum()
+        + program.settings().words().stream().mapToLong(ProgramText::argumentBytes).sum();
   }
 
   private static long ownBytes(Program program) {
     return switch (program) {
       case Program.Instruction instruction ->
-          utf8(instruction.name())
-              + instruction.arguments().stream().mapToLong(ProgramText::each).sum();
+          utf8Length(instruction.name())
+              + instruction.arguments().stream().mapToLong(ProgramText::argumentBytes).sum();
       case Program.Executable executable ->
-          utf8(executable.command())
-              + executable.reduce().map(ProgramText::utf8).orElse(0L)
-              + utf8(executable.cut().recordStart() + executable.cut().recordEnd())
-              + executable.shipped().stream().map(Shipped::name).mapToLong(ProgramText::each).sum();
+          utf8Length(executable.command())
+              + executable.reduce().map(ProgramText::utf8Length).orElse(0L)
+              + utf8Length(executable.cut().recordStart() + executable.cut().recordEnd())
+              + executable.shipped().stream()
+                  .map(Shipped::name)
+                  .mapToLong(ProgramText::argumentBytes)
+                  .sum();
     };
   }
 
-  private static long each(String argument) {
-    return EACH_BYTES + utf8(argument);
+  private static long argumentBytes(String argument) {
+    return ARGUMENT_OVERHEAD_BYTES + utf8Length(argument);
   }
 
-  private static long utf8(String text) {
+  private static long utf8Length(String text) {
     return text.getBytes(UTF_8).length;
   }
 }

@@ -15,7 +15,7 @@ import java.util.stream.Collectors;
 /// Groups the workers by which version (digest) of one instruction they have installed, and builds
 /// the errors for version mismatches. Pure.
 public final class ProgramVersions {
-  private static final int NAMED_NODES = 8;
+  private static final int MAX_LISTED_NODES = 8;
   private static final int VERSION_DIGITS = 8;
 
   private final String name;
@@ -38,7 +38,7 @@ public final class ProgramVersions {
 
   /// Returns the error for workers that have different versions, which would make the job's result
   /// depend on where it runs.
-  MillraceException differ() {
+  MillraceException workersDifferError() {
     return refusal(
         "its workers have different versions",
         "install the same version on all of them, and restart them");
@@ -46,7 +46,7 @@ public final class ProgramVersions {
 
   /// Returns the error for a job that the balancer can't plan because the workers have a different
   /// version.
-  MillraceException notOfBalancer() {
+  MillraceException balancerDiffersError() {
     return refusal(
         "the balancer and the workers have different versions",
         "run the same release of Millrace on all nodes");
@@ -71,9 +71,11 @@ public final class ProgramVersions {
     return (nodes.size() == 1 ? "node " : "nodes ")
         + nodes.stream()
             .sorted()
-            .limit(NAMED_NODES)
+            .limit(MAX_LISTED_NODES)
             .map(NodeId::brief)
             .collect(Collectors.joining(", "))
-        + (nodes.size() > NAMED_NODES ? " and " + (nodes.size() - NAMED_NODES) + " more" : "");
+        + (nodes.size() > MAX_LISTED_NODES
+            ? " and " + (nodes.size() - MAX_LISTED_NODES) + " more"
+            : "");
   }
 }

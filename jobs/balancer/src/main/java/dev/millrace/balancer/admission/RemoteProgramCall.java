@@ -23,7 +23,7 @@ public record RemoteProgramCall(Split split, Combine combine, int mostInputs) im
           case AGGREGATED ->
               Optional.of(
                   new Combine.Aggregate((_, _, _) -> {
-                    throw elsewhere();
+                    throw notRunnableError();
                   }));
           case FILES -> Optional.of(new Combine.Files());
           case STAGES -> Optional.empty();
@@ -33,10 +33,10 @@ public record RemoteProgramCall(Split split, Combine combine, int mostInputs) im
 
   @Override
   public Bytes run(PieceInput input, OutputStream output, TaskContext context) {
-    throw elsewhere();
+    throw notRunnableError();
   }
 
-  private static IllegalStateException elsewhere() {
+  private static IllegalStateException notRunnableError() {
     return new IllegalStateException("bug: a balancer ran a program of its workers");
   }
 }

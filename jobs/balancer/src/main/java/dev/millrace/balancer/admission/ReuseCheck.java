@@ -27,7 +27,7 @@ public record ReuseCheck(Catalog catalog) {
 
   /// Returns the note to publish with a job if any of the given tasks makes its result unfit for
   /// reuse.
-  public static Optional<String> markOf(Stream<TaskResult> tasks) {
+  public static Optional<String> notReusableNote(Stream<TaskResult> tasks) {
     return tasks
         .flatMap(task -> task.counters().keySet().stream())
         .filter(counter -> counter.startsWith(RunNotes.STOPPED))
@@ -62,7 +62,7 @@ public record ReuseCheck(Catalog catalog) {
     // tasks
     // until it is cancelled.
     List<TaskResult> tasks = CatalogQuery.GetTasks.all(catalog::query, job.id()).toList();
-    return !tasks.isEmpty() && markOf(tasks.stream()).isEmpty();
+    return !tasks.isEmpty() && notReusableNote(tasks.stream()).isEmpty();
   }
 
   private Optional<Job> job(JobId id) {

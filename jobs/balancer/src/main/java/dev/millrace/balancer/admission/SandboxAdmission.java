@@ -37,7 +37,7 @@ public final class SandboxAdmission {
     this.inCluster = inCluster;
   }
 
-  public void follow(SandboxSettings other) {
+  public void useSettings(SandboxSettings other) {
     settings = other;
   }
 

@@ -60,7 +60,7 @@ record StepAdmission(Catalog catalog, OfferedPrograms programs, boolean inCluste
   ///
   /// @throws MillraceException INVALID_ARGUMENT, NO_SUCH_BUCKET, NO_SUCH_KEY
   JobRequest complete(JobId id, JobRequest request, Step given) {
-    check(request, given);
+    validate(request, given);
     Optional<StoredVersion> stdin = given.stdin().map(file -> JobSources.input(catalog, file));
     Step step = stdin.map(ObjectRef::of).map(given::withStdin).orElse(given);
     List<StoredVersion> named = new ArrayList<>(boundFiles(step));
@@ -93,7 +93,7 @@ record StepAdmission(Catalog catalog, OfferedPrograms programs, boolean inCluste
     return new ObjectKey(bind.key().length() > 1 ? bind.key() : id.toString());
   }
 
-  private static void check(JobRequest request, Step step) {
+  private static void validate(JobRequest request, Step step) {
     // Every stored step has an overwrite policy, so this also rejects attempts to repeat a job.
     if (request.options().overwrite().isPresent()) {
       throw MillraceException.invalid(
@@ -211,12 +211,12 @@ record StepAdmission(Catalog catalog, OfferedPrograms programs, boolean inCluste
         programs.capacities().stream()
             .filter(worker -> !worker.equals(Resources.UNLIMITED))
             .filter(worker -> worker.milliCores() >= limits.milliCores())
-            .mapToLong(worker -> share(worker, milliCores))
+            .mapToLong(worker -> proportionalMemoryBytes(worker, milliCores))
             .min()
             .orElse(2 * MIN_MEMORY_BYTES * milliCores / Resources.ONE_CORE));
   }
 
-  private static long share(Resources worker, int milliCores) {
+  private static long proportionalMemoryBytes(Resources worker, int milliCores) {
     long proportional = worker.memoryBytes() * milliCores / worker.milliCores();
     return Math.min(worker.memoryBytes(), Math.max(MIN_MEMORY_BYTES, proportional));
   }

@@ -36,7 +36,7 @@ public final class VolunteerRule {
     if (!instruction.settings().equals(ProgramSettings.NONE)) {
       throw refusal("it does not work with " + String.join(" ", instruction.settings().words()));
     }
-    if (call.archives()) {
+    if (call.createsArchive()) {
       throw refusal("an archive needs modification times, which aren't sent to volunteers");
     }
     if (call.combine() instanceof Combine.Stages) {

@@ -63,7 +63,7 @@ record CallOutputs(Catalog catalog, JobId job, JobSpec spec) {
             old -> JobVersions.writer(old).ifPresent(id -> writers.putIfAbsent(id, old.key())));
     writers.remove(job);
     writers.forEach((writer, key) -> {
-      if (folder().job(writer).map(Job::spec).filter(this::isSameGroup).isPresent()) {
+      if (folder().job(writer).map(Job::spec).filter(this::isSameExecutor).isPresent()) {
         throw new MillraceException(
             ErrorCode.BAD_INPUT,
             "file '%s': another call of this executor has already written it: use a different name in each call, or a new executor to replace the file"
@@ -72,7 +72,7 @@ record CallOutputs(Catalog catalog, JobId job, JobSpec spec) {
     });
   }
 
-  private boolean isSameGroup(JobSpec other) {
+  private boolean isSameExecutor(JobSpec other) {
     return other.program().settings().callGroup().equals(spec.program().settings().callGroup())
         && other.owner().map(JobOwner::id).equals(spec.owner().map(JobOwner::id));
   }

@@ -65,7 +65,7 @@ public record OutputFolder(
   /// An earlier job, and its files that were found so far.
   private record Writer(
       JobInfo job, Map<String, InputGroup> sources, Map<String, List<ObjectRef>> files) {
-    boolean take(String path, ObjectRef file) {
+    boolean addIfOwnOutput(String path, ObjectRef file) {
       Optional<String> output = EachNames.outputOf(path, sources.keySet(), job.spec().program());
       output.ifPresent(it -> files.computeIfAbsent(it, _ -> new ArrayList<>()).add(file));
       return output.isPresent();
@@ -89,21 +89,24 @@ public record OutputFolder(
   /// Lists the folder.
   ///
   /// @param outputs the paths of the requested outputs
-  /// @param others whether to include output sets with other paths
+  /// @param includeOtherPaths whether to include output sets with other paths
   /// @param skipped selects the keys to ignore
-  public Contents read(Set<String> outputs, boolean others, Predicate<ObjectKey> skipped) {
+  public Contents read(
+      Set<String> outputs, boolean includeOtherPaths, Predicate<ObjectKey> skipped) {
     Map<Id128, Writer> writers = new HashMap<>();
     List<String> foreignFiles = new ArrayList<>();
     Set<String> markedFolders = new HashSet<>();
     Deque<ListRequest> requests = new ArrayDeque<>();
-    prefixes(outputs, others).forEach(it -> requests.add(ListRequest.all(bucket, key + "/" + it)));
+    prefixes(outputs, includeOtherPaths)
+        .forEach(it -> requests.add(ListRequest.all(bucket, key + "/" + it)));
     while (!requests.isEmpty()) {
       ListRequest request = requests.remove();
       ListPage page = catalog.query(new CatalogQuery.ListObjects(request));
       List<Listed> files =
           page.entries().stream()
               .filter(file -> !file.folderMarker() && !skipped.test(file.key()))
-              .filter(file -> others || outputs.contains(path(file)) || liesUnder(file, outputs))
+              .filter(file ->
+                  includeOtherPaths || outputs.contains(path(file)) || liesUnder(file, outputs))
               .toList();
       page.entries().stream()
           .filter(Listed::folderMarker)
@@ -112,7 +115,7 @@ public record OutputFolder(
       findWriters(files, writers);
       for (Listed file : files) {
         Writer writer = writers.get(JobVersions.family(file.version()));
-        if ((writer == null || !writer.take(path(file), file.in(bucket)))
+        if ((writer == null || !writer.addIfOwnOutput(path(file), file.in(bucket)))
             && liesUnder(file, outputs)) {
           foreignFiles.add(path(file));
         }
@@ -122,26 +125,26 @@ public record OutputFolder(
     return new Contents(
         writers.values().stream()
             .flatMap(writer -> writer.sets(key))
-            .filter(set -> others || outputs.contains(set.path()))
+            .filter(set -> includeOtherPaths || outputs.contains(set.path()))
             .toList(),
         foreignFiles,
         markedFolders);
   }
 
   /// Returns the prefixes to list within the folder. None is a prefix of another.
-  private static Stream<String> prefixes(Set<String> outputs, boolean others) {
-    return others || outputs.size() > FEW_OUTPUTS
+  private static Stream<String> prefixes(Set<String> outputs, boolean includeOtherPaths) {
+    return includeOtherPaths || outputs.size() > FEW_OUTPUTS
         ? Stream.of("")
         : outputs.stream().filter(path -> outputs.stream().filter(path::startsWith).count() == 1);
   }
 
   /// Returns the sets that still contain every file that was written for their input.
-  public Stream<OutputSet> whole(List<OutputSet> sets) {
-    Predicate<OutputSet> evident = set -> set.jobIsWhole() || !set.isFolder();
+  public Stream<OutputSet> completeSets(List<OutputSet> sets) {
+    Predicate<OutputSet> knownComplete = set -> set.jobIsWhole() || !set.isFolder();
     return Stream.concat(
-        sets.stream().filter(evident),
+        sets.stream().filter(knownComplete),
         sets.stream()
-            .filter(evident.negate())
+            .filter(knownComplete.negate())
             .gather(Gatherers.mapConcurrent(LOOKUPS_AT_ONCE, this::ifWhole))
             .flatMap(Optional::stream));
   }

@@ -53,7 +53,7 @@ public final class OutputPublisher {
   private static final Logger LOG = LoggerFactory.getLogger(OutputPublisher.class);
 
   /// The number of commands sent concurrently, so that they can share Raft log entries.
-  private static final int COMMITS = 32;
+  private static final int CONCURRENT_COMMITS = 32;
 
   private static final int LOCKS = 64;
 
@@ -72,22 +72,24 @@ public final class OutputPublisher {
   }
 
   /// Commits all outputs of a job, and marks the job as ended.
-  public Job publish(JobSpec spec, PublishFiles plain) {
+  public Job publish(JobSpec spec, PublishFiles publishCommand) {
     if (!spec.program().settings().callGroup().isEmpty()) {
-      return publishCalls(spec, plain);
+      return publishCalls(spec, publishCommand);
     }
     if (!spec.program().settings().each()) {
-      return catalog.execute(plain);
+      return catalog.execute(publishCommand);
     }
     synchronized (lock(spec)) {
-      Collection<Change> changes = changes(plain.id(), spec, _ -> true, plain.files());
+      Collection<Change> changes =
+          changes(publishCommand.id(), spec, _ -> true, publishCommand.files());
       List<PublishedFile> files = changes.stream().flatMap(it -> it.files().stream()).toList();
       List<ObjectRef> outdated = changes.stream().flatMap(it -> it.outdated().stream()).toList();
       try {
-        return catalog.execute(with(plain, files, removeExcess(spec.outputBucket(), outdated)));
+        return catalog.execute(
+            with(publishCommand, files, removeExcess(spec.outputBucket(), outdated)));
       } catch (MillraceException e) {
-        requireUpgrading(e);
-        return catalog.execute(with(plain, files, List.of()));
+        rethrowUnlessUpgrading(e);
+        return catalog.execute(with(publishCommand, files, List.of()));
       }
     }
   }
@@ -104,24 +106,24 @@ public final class OutputPublisher {
             notes));
   }
 
-  private Job publishCalls(JobSpec spec, PublishFiles plain) {
-    var outputs = new CallOutputs(catalog, plain.id(), spec);
-    List<PublishedFile> files = outputs.storeReport(plain.files());
+  private Job publishCalls(JobSpec spec, PublishFiles publishCommand) {
+    var outputs = new CallOutputs(catalog, publishCommand.id(), spec);
+    List<PublishedFile> files = outputs.storeReport(publishCommand.files());
     synchronized (lock(spec)) {
       outputs.requireUnusedNames(files);
-      return catalog.execute(with(plain, files, List.of()));
+      return catalog.execute(with(publishCommand, files, List.of()));
     }
   }
 
   private static PublishFiles with(
-      PublishFiles plain, List<PublishedFile> files, List<OutputRemoval> removals) {
+      PublishFiles publishCommand, List<PublishedFile> files, List<OutputRemoval> removals) {
     return new PublishFiles(
-        plain.id(),
+        publishCommand.id(),
         files,
-        plain.nodes(),
-        plain.history(),
-        plain.volunteers(),
-        plain.notes(),
+        publishCommand.nodes(),
+        publishCommand.history(),
+        publishCommand.volunteers(),
+        publishCommand.notes(),
         removals);
   }
 
@@ -134,7 +136,8 @@ public final class OutputPublisher {
       JobId job, JobSpec spec, Set<String> labels, List<PublishedFile> files) {
     synchronized (lock(spec)) {
       return changes(job, spec, labels::contains, files).stream()
-          .gather(Gatherers.mapConcurrent(COMMITS, change -> tryToStore(job, spec, change)))
+          .gather(
+              Gatherers.mapConcurrent(CONCURRENT_COMMITS, change -> tryToStore(job, spec, change)))
           .flatMap(Optional::stream)
           .reduce((first, _) -> first);
     }
@@ -159,13 +162,13 @@ public final class OutputPublisher {
     if (changes.isEmpty()) {
       return List.of();
     }
-    Set<ObjectKey> staying = new HashSet<>();
-    files.forEach(file -> staying.add(file.key()));
+    Set<ObjectKey> keysToKeep = new HashSet<>();
+    files.forEach(file -> keysToKeep.add(file.key()));
     spec.inputs().stream()
         .filter(input -> input.bucket().equals(spec.outputBucket()))
-        .forEach(input -> staying.add(input.key()));
+        .forEach(input -> keysToKeep.add(input.key()));
     var folder = new OutputFolder(catalog, spec.outputBucket(), spec.outputKey(), spec.owner());
-    for (OutputSet set : folder.read(changes.keySet(), false, staying::contains).sets()) {
+    for (OutputSet set : folder.read(changes.keySet(), false, keysToKeep::contains).sets()) {
       Change change = Objects.requireNonNull(changes.get(set.path()));
       // This job may have stored these files before it failed, and a later job may then have
       // replaced them. They don't become current again when this job is retried, so the later job's
@@ -265,7 +268,7 @@ public final class OutputPublisher {
             new ReplaceOutputs(bucket, change.files(), removeExcess(bucket, change.outdated())));
         return;
       } catch (MillraceException e) {
-        requireUpgrading(e);
+        rethrowUnlessUpgrading(e);
       }
     }
     for (PublishedFile file : change.files()) {
@@ -292,7 +295,7 @@ public final class OutputPublisher {
 
   /// Rethrows a failure unless it means that the store format or the leader is too old for the
   /// command.
-  private static void requireUpgrading(MillraceException failure) {
+  private static void rethrowUnlessUpgrading(MillraceException failure) {
     if (failure.code() != ErrorCode.UNSUPPORTED && failure.code() != ErrorCode.HOME_VERSION) {
       throw failure;
     }

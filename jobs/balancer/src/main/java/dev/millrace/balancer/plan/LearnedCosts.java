@@ -12,16 +12,16 @@ import java.util.Optional;
 /// piece reduces the weight of the earlier ones by a tenth. If the sizes are too similar to fit a
 /// line, all time is attributed to bytes.
 public final class LearnedCosts {
-  private static final double FADE = 0.9;
+  private static final double DECAY_FACTOR = 0.9;
   private static final int MAX_PROGRAMS = 1000;
   private static final long MIN_SAMPLE_BYTES = 64 * ByteUnits.KIB; // smaller is just noise
-  private static final double PIECE_NANOS = 2e9;
-  private static final double FIRST_NANOS = 2e7;
-  private static final double SHORT_NANOS = 1e7;
+  private static final double TARGET_PIECE_NANOS = 2e9;
+  private static final double FIRST_PIECE_NANOS = 2e7;
+  private static final double MIN_PIECE_NANOS = 1e7;
 
   /// Pieces are sized to take at least this many times their startup time, so that startup costs at
   /// most a tenth.
-  private static final double STARTS = 10;
+  private static final double MIN_STARTUP_MULTIPLE = 10;
 
   /// How much the sizes must vary (standard deviation divided by mean) before startup time can be
   /// separated from time per byte.
@@ -39,11 +39,11 @@ public final class LearnedCosts {
 
     Samples with(double size, double time) {
       return new Samples(
-          FADE * count + 1,
-          FADE * bytes + size,
-          FADE * nanos + time,
-          FADE * square + size * size,
-          FADE * product + size * time);
+          DECAY_FACTOR * count + 1,
+          DECAY_FACTOR * bytes + size,
+          DECAY_FACTOR * nanos + time,
+          DECAY_FACTOR * square + size * size,
+          DECAY_FACTOR * product + size * time);
     }
 
     Cost cost() {
@@ -84,10 +84,10 @@ public final class LearnedCosts {
     }
     Cost cost = samples.get().cost();
     return new PieceSizes(
-        bytes(SHORT_NANOS, cost),
-        bytes(STARTS * cost.startNanos(), cost),
-        bytes(PIECE_NANOS, cost),
-        bytes(FIRST_NANOS, cost),
+        bytes(MIN_PIECE_NANOS, cost),
+        bytes(MIN_STARTUP_MULTIPLE * cost.startNanos(), cost),
+        bytes(TARGET_PIECE_NANOS, cost),
+        bytes(FIRST_PIECE_NANOS, cost),
         false);
   }
 

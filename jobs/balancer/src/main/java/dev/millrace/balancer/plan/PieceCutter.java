@@ -99,14 +99,14 @@ public final class PieceCutter {
 
   /// The pieces of the whole input, in order.
   public List<Piece> cut() {
-    return rest(List.of());
+    return remainingPieces(List.of());
   }
 
   /// Returns the pieces that remain after those in `done`. Together they cover the whole input,
   /// with tasks numbered in byte order. Finished pieces keep their numbers, so a gap between two of
   /// them is cut into exactly as many pieces as there are unused numbers. The input after the last
   /// finished piece is cut freely.
-  public List<Piece> rest(List<Piece> done) {
+  public List<Piece> remainingPieces(List<Piece> done) {
     List<Piece> sorted = new ArrayList<>(done);
     sorted.sort(Comparator.comparingInt(Piece::task));
     List<Piece> pieces = new ArrayList<>();
@@ -119,7 +119,7 @@ public final class PieceCutter {
           piece,
           at);
       Check.that(
-          !wholeInputs || (isEdge(piece.offset()) && isEdge(piece.end())),
+          !wholeInputs || (isInputBoundary(piece.offset()) && isInputBoundary(piece.end())),
           "finished piece %s ends inside an input",
           piece);
       cutInto(pieces, at, piece.offset(), task, piece.task() - task);
@@ -137,7 +137,7 @@ public final class PieceCutter {
   /// possible.
   ///
   /// @param begun started pieces from any earlier cuts. If two conflict, the first is kept
-  public List<Piece> rest(List<Piece> done, List<Piece> begun) {
+  public List<Piece> remainingPieces(List<Piece> done, List<Piece> begun) {
     NavigableMap<Integer, Piece> fixed = new TreeMap<>();
     done.forEach(piece -> fixed.put(piece.task(), piece));
     List<Piece> pieces = new ArrayList<>();
@@ -148,7 +148,7 @@ public final class PieceCutter {
         pieces.add(piece);
       }
     }
-    pieces.addAll(rest(List.copyOf(fixed.values())));
+    pieces.addAll(remainingPieces(List.copyOf(fixed.values())));
     pieces.sort(Comparator.comparingInt(Piece::task));
     return pieces;
   }
@@ -156,7 +156,7 @@ public final class PieceCutter {
   private boolean fits(Piece piece, NavigableMap<Integer, Piece> fixed) {
     if (piece.lengthBytes() == 0
         || piece.end() > layout.totalBytes()
-        || (wholeInputs && !(isEdge(piece.offset()) && isEdge(piece.end())))) {
+        || (wholeInputs && !(isInputBoundary(piece.offset()) && isInputBoundary(piece.end())))) {
       return false;
     }
     Map.Entry<Integer, Piece> before = fixed.floorEntry(piece.task());
@@ -189,7 +189,7 @@ public final class PieceCutter {
     return pieces;
   }
 
-  private boolean isEdge(long position) {
+  private boolean isInputBoundary(long position) {
     int input = layout.inputAt(position);
     return input == layout.inputs()
         ? position == layout.totalBytes()
@@ -202,11 +202,12 @@ public final class PieceCutter {
     int task = firstTask;
     for (long at = from; at < total; task++) {
       long left = total - at;
-      long wanted = Math.clamp(left / ((long) PIECES_PER_SLOT * slots), leastBytes, mostBytes);
+      long targetBytes = Math.clamp(left / ((long) PIECES_PER_SLOT * slots), leastBytes, mostBytes);
       if (task < firstPieces) {
-        wanted = Math.min(wanted, task == 0 ? firstBytes : PROBE_FACTOR * firstBytes);
+        targetBytes = Math.min(targetBytes, task == 0 ? firstBytes : PROBE_FACTOR * firstBytes);
       }
-      long end = wholeInputs ? packInputs(at, wanted) : withinRun(at, cutBytes(at, wanted));
+      long end =
+          wholeInputs ? packInputs(at, targetBytes) : withinRun(at, cutBytes(at, targetBytes));
       pieces.add(new Piece(task, at, end - at));
       at = end;
     }
@@ -244,9 +245,9 @@ public final class PieceCutter {
     }
   }
 
-  /// Returns the first input boundary after `wanted` that leaves `remaining` non-empty inputs
+  /// Returns the first input boundary after `targetEnd` that leaves `remaining` non-empty inputs
   /// before `to`.
-  private long inputEdge(long at, long wanted, long to, int remaining) {
+  private long inputEdge(long at, long targetEnd, long to, int remaining) {
     long latest = to;
     int left = remaining;
     for (int i = layout.inputAt(to) - 1; i >= 0 && left > 0; i--) {
@@ -256,16 +257,16 @@ public final class PieceCutter {
       }
     }
     Check.that(latest > at, "%d inputs are missing before byte %d", remaining, to);
-    int input = layout.inputAt(wanted - 1);
+    int input = layout.inputAt(targetEnd - 1);
     return Math.min(latest, layout.start(input) + layout.sizeBytes(input));
   }
 
-  private long packInputs(long at, long wanted) {
+  private long packInputs(long at, long targetBytes) {
     int packed = 0;
     long end = at;
     for (int i = layout.inputAt(at); i < layout.inputs() && packed < packedInputs; i++) {
       long size = layout.sizeBytes(i);
-      if (packed > 0 && end - at + size > wanted) {
+      if (packed > 0 && end - at + size > targetBytes) {
         break;
       }
       end += size;
@@ -278,13 +279,13 @@ public final class PieceCutter {
   /// lets a later job with the same input reuse its pieces.
   ///
   /// @param input the input in which a piece of the wanted size would end
-  private long edgeNear(long at, long wanted, int input) {
+  private long edgeNear(long at, long targetBytes, int input) {
     long before = layout.start(input);
-    if (before - at >= Math.max(1, wanted / 2)) {
+    if (before - at >= Math.max(1, targetBytes / 2)) {
       return before;
     }
     long after = before + layout.sizeBytes(input);
-    if (after - at <= Math.min(mostBytes, wanted + wanted / 2)) {
+    if (after - at <= Math.min(mostBytes, targetBytes + targetBytes / 2)) {
       return after;
     }
     return 0;
@@ -292,9 +293,9 @@ public final class PieceCutter {
 
   /// Returns the end of all input, or the start of the last input if the preceding bytes already
   /// fill a piece. This keeps a tiny final input from sharing a piece with a large one.
-  private long lastEdge(long at, long wanted) {
+  private long lastEdge(long at, long targetBytes) {
     long before = layout.start(layout.inputAt(layout.totalBytes() - 1));
-    return before - at >= Math.max(1, wanted / 2) ? before : layout.totalBytes();
+    return before - at >= Math.max(1, targetBytes / 2) ? before : layout.totalBytes();
   }
 
   /// The end of the last input that may be packed into a piece that begins at `at`.
@@ -309,13 +310,13 @@ public final class PieceCutter {
     return layout.totalBytes();
   }
 
-  private long cutBytes(long at, long wanted) {
+  private long cutBytes(long at, long targetBytes) {
     long total = layout.totalBytes();
     long packed = packedEnd(at);
-    if (packed == total && total - at <= mostBytes && total - at - wanted < leastBytes / 2) {
-      return lastEdge(at, wanted); // avoids a tiny final piece
+    if (packed == total && total - at <= mostBytes && total - at - targetBytes < leastBytes / 2) {
+      return lastEdge(at, targetBytes); // avoids a tiny final piece
     }
-    long end = Math.min(total, at + wanted);
+    long end = Math.min(total, at + targetBytes);
     if (packed <= end) {
       return packed;
     }
@@ -326,17 +327,17 @@ public final class PieceCutter {
     if (end == layout.start(input) + layout.sizeBytes(input)) {
       return end;
     }
-    long edge = edgeNear(at, wanted, input);
+    long edge = edgeNear(at, targetBytes, input);
     if (edge > 0) {
       return edge;
     }
     long runEnd = end - (end - layout.start(input)) % Limits.RUN_BYTES;
-    if (wanted >= Limits.RUN_BYTES && runEnd - at >= Math.max(leastBytes, wanted / 2)) {
+    if (targetBytes >= Limits.RUN_BYTES && runEnd - at >= Math.max(leastBytes, targetBytes / 2)) {
       return runEnd;
     }
     for (int unit : new int[] {Limits.CHUNK_BYTES, Limits.FRAME_BYTES}) {
       long aligned = end - (end - layout.start(input)) % unit;
-      if (aligned > at && aligned - at >= wanted / 2) {
+      if (aligned > at && aligned - at >= targetBytes / 2) {
         return aligned;
       }
     }

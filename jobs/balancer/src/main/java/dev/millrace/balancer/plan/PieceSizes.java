@@ -14,7 +14,7 @@ import dev.millrace.base.Check;
 ///   startup and per-byte costs
 public record PieceSizes(
     long shortBytes, long leastBytes, long mostBytes, long firstBytes, boolean probe) {
-  private static final double ALIKE = 1.5;
+  private static final double MAX_SIMILAR_RATIO = 1.5;
   private static final int COARSER = 4;
 
   public PieceSizes {
@@ -28,7 +28,7 @@ public record PieceSizes(
   }
 
   /// Returns these sizes without a minimum, as if startup cost nothing.
-  public PieceSizes anyLeast() {
+  public PieceSizes withoutMinimum() {
     return new PieceSizes(shortBytes, 1, mostBytes, firstBytes, probe);
   }
 
@@ -52,6 +52,6 @@ public record PieceSizes(
   }
 
   private static boolean alike(long one, long other) {
-    return Math.max(one, other) <= ALIKE * Math.min(one, other);
+    return Math.max(one, other) <= MAX_SIMILAR_RATIO * Math.min(one, other);
   }
 }

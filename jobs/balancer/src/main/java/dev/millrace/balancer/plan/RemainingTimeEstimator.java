@@ -11,7 +11,7 @@ import java.util.Optional;
 /// because small pieces reflect startup time more than speed.
 public final class RemainingTimeEstimator {
   /// The number of pieces whose speed must be known before an estimate is given.
-  private static final int SAMPLES = 3;
+  private static final int MIN_SAMPLES = 3;
 
   private RemainingTimeEstimator() {}
 
@@ -41,7 +41,7 @@ public final class RemainingTimeEstimator {
     if (remainingBytes == 0) {
       return Optional.empty(); // A program can run for hours after it has read its input.
     }
-    if (paces.size() < Math.min(SAMPLES, pieces) || usableSlots < 1) {
+    if (paces.size() < Math.min(MIN_SAMPLES, pieces) || usableSlots < 1) {
       return Optional.empty();
     }
     List<Pace> sorted =
@@ -58,8 +58,8 @@ public final class RemainingTimeEstimator {
   }
 
   /// Returns the speed at or below which the given fraction of all bytes was read.
-  private static double quantile(List<Pace> sorted, double part) {
-    long left = (long) (part * sorted.stream().mapToLong(Pace::bytes).sum());
+  private static double quantile(List<Pace> sorted, double fraction) {
+    long left = (long) (fraction * sorted.stream().mapToLong(Pace::bytes).sum());
     for (Pace pace : sorted) {
       left -= pace.bytes();
       if (left <= 0) {

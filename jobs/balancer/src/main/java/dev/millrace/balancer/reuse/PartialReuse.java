@@ -54,7 +54,7 @@ public final class PartialReuse {
     }
     Sha256 kin = job.kin();
     Optional<Found> best = Optional.empty();
-    long most = 0;
+    long mostReusedBytes = 0;
     List<ReusableJob> candidates =
         Page.<ReusableJob>stream(last ->
                 catalog.query(
@@ -74,11 +74,11 @@ public final class PartialReuse {
               job.layout(),
               job.call(),
               cut);
-      if (taken.inputBytes() > most
+      if (taken.inputBytes() > mostReusedBytes
           && hasAllCopies(job, earlier)
           && new ReuseCheck(catalog)
               .allows(earlier.job().id(), job.spec().program(), job.spec().options())) {
-        most = taken.inputBytes();
+        mostReusedBytes = taken.inputBytes();
         best = Optional.of(found(job, earlier, taken));
       }
     }

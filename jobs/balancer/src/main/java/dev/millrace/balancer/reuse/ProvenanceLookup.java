@@ -26,7 +26,7 @@ import java.util.Optional;
 public final class ProvenanceLookup {
   /// The maximum length of the chain of earlier jobs that an explanation lists, where each job
   /// reused the result of the next.
-  static final int ANCESTORS = 20;
+  static final int MAX_ANCESTORS = 20;
 
   private final Catalog catalog;
 
@@ -40,7 +40,7 @@ public final class ProvenanceLookup {
   /// @throws MillraceException NO_SUCH_JOB
   public Explanation explain(JobId id, int firstInput, int mostInputs) {
     Job job = catalog.query(new CatalogQuery.GetJob(id));
-    Job computed = computed(job);
+    Job computed = computingJob(job);
     JobSpec spec = computed.spec();
     List<Explanation.Input> inputs = new ArrayList<>();
     for (int i = firstInput; i < spec.inputs().size() && inputs.size() < mostInputs; i++) {
@@ -64,7 +64,7 @@ public final class ProvenanceLookup {
 
   /// Returns the job that computed a job's result: the job whose result it reused, if that record
   /// still exists, or else the job itself.
-  private Job computed(Job job) {
+  private Job computingJob(Job job) {
     return job.reusedFrom().flatMap(this::find).orElse(job);
   }
 
@@ -90,7 +90,7 @@ public final class ProvenanceLookup {
   private List<Explanation.Ancestor> ancestors(Job job) {
     List<Explanation.Ancestor> ancestors = new ArrayList<>();
     Optional<Provenance> from = job.provenance();
-    while (from.isPresent() && ancestors.size() < ANCESTORS) {
+    while (from.isPresent() && ancestors.size() < MAX_ANCESTORS) {
       Optional<JobId> whole = from.get().reusedFrom();
       Optional<JobId> next = whole.or(from.get()::tookFrom);
       next.ifPresent(id -> ancestors.add(new Explanation.Ancestor(id, whole.isPresent())));
@@ -110,7 +110,7 @@ public final class ProvenanceLookup {
   ///
   /// @throws MillraceException NO_SUCH_JOB, or NO_SUCH_VERSION if an input was destroyed
   public JobRequest again(JobId id) {
-    Job computed = computed(catalog.query(new CatalogQuery.GetJob(id)));
+    Job computed = computingJob(catalog.query(new CatalogQuery.GetJob(id)));
     JobSpec spec = computed.spec();
     for (ObjectRef ref : spec.inputs()) {
       if (sizeBytes(ref).isEmpty()) {

@@ -132,7 +132,7 @@ public final class ResultReuse {
   /// bucket is searched for their prefix.
   private boolean hasLostFile(RecordedResult.Many result) {
     LostChunks losses = store.losses();
-    if (!losses.possible()) {
+    if (!losses.anyMayBeLost()) {
       return false;
     }
     Set<VersionId> left = new HashSet<>(result.versions());

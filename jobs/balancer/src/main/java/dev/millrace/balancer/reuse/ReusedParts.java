@@ -44,7 +44,7 @@ import java.util.function.Function;
 public record ReusedParts(List<TaskResult> results, List<Piece> rest, long inputBytes) {
   /// The maximum amount of task state stored with a result. More than this isn't worth the space in
   /// the catalog.
-  static final long KEPT_BYTES = 2L << 20;
+  static final long MAX_KEPT_STATE_BYTES = 2L << 20;
 
   private static final int PIECE_BYTES = 64;
   private static final ReusedParts NOTHING = new ReusedParts(List.of(), List.of(), 0);
@@ -102,7 +102,7 @@ public record ReusedParts(List<TaskResult> results, List<Piece> rest, long input
         firstInput = after;
       }
     }
-    return keptBytes > KEPT_BYTES
+    return keptBytes > MAX_KEPT_STATE_BYTES
         ? Optional.empty()
         : Optional.of(new AnswerParts(kin, groups, Optional.empty()));
   }
@@ -123,13 +123,13 @@ public record ReusedParts(List<TaskResult> results, List<Piece> rest, long input
       Function<InputLayout, List<Piece>> cut) {
     List<Token> old = Token.of(before);
     List<Token> tokens = Token.of(now);
-    Map<Token, List<Group>> byFirst = index(parts, old, call);
+    Map<Token, List<Group>> groupsByFirstInput = index(parts, old, call);
     List<TaskResult> results = new ArrayList<>();
     List<Piece> rest = new ArrayList<>();
     long inputBytes = 0;
     int at = 0; // the first input that has no tasks yet
     for (int input = 0; input < tokens.size(); ) {
-      Optional<Group> group = match(byFirst, old, tokens, input, layout);
+      Optional<Group> group = match(groupsByFirstInput, old, tokens, input, layout);
       if (group.isEmpty()) {
         input++;
         continue;
@@ -168,7 +168,7 @@ public record ReusedParts(List<TaskResult> results, List<Piece> rest, long input
   }
 
   private static Map<Token, List<Group>> index(AnswerParts parts, List<Token> old, Call call) {
-    Map<Token, List<Group>> byFirst = new HashMap<>();
+    Map<Token, List<Group>> groupsByFirstInput = new HashMap<>();
     int firstInput = 0;
     int firstExtent = 0;
     for (AnswerParts.Group group : parts.groups()) {
@@ -176,25 +176,25 @@ public record ReusedParts(List<TaskResult> results, List<Piece> rest, long input
           group.pieces().stream()
               .allMatch(piece -> call.stateForShiftedInputs(piece.state(), 0).isPresent());
       if (movable && group.inputBytes() > 0) {
-        byFirst
+        groupsByFirstInput
             .computeIfAbsent(old.get(firstInput), _ -> new ArrayList<>())
             .add(new Group(group, firstInput, firstExtent));
       }
       firstInput += group.inputs();
       firstExtent += group.pieces().stream().mapToInt(AnswerParts.Piece::extents).sum();
     }
-    return byFirst;
+    return groupsByFirstInput;
   }
 
   /// Returns the largest reusable group that starts at the given input.
   private static Optional<Group> match(
-      Map<Token, List<Group>> byFirst,
+      Map<Token, List<Group>> groupsByFirstInput,
       List<Token> old,
       List<Token> tokens,
       int input,
       InputLayout layout) {
     Optional<Group> best = Optional.empty();
-    for (Group group : byFirst.getOrDefault(tokens.get(input), List.of())) {
+    for (Group group : groupsByFirstInput.getOrDefault(tokens.get(input), List.of())) {
       int inputs = group.parts().inputs();
       boolean larger = best.isEmpty() || inputs > best.get().parts().inputs();
       if (larger

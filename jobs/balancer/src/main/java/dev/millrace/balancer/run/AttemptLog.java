@@ -47,7 +47,7 @@ public final class AttemptLog {
   private static final int FIRST_ATTEMPTS = 256;
 
   /// How long a change waits to be saved along with another command, before it gets its own.
-  static final long UNSAVED_NANOS = 1_000_000_000L;
+  static final long MAX_SAVE_DELAY_NANOS = 1_000_000_000L;
 
   private final Map<AttemptId, TaskAttempt> running = new HashMap<>();
   private final NavigableMap<Integer, TaskAttempt> kept = new TreeMap<>();
@@ -96,7 +96,7 @@ public final class AttemptLog {
   /// Records that an attempt was assigned to a worker, or adopted from an earlier balancer.
   public void started(
       AttemptId id, TaskId task, Piece piece, NodeId node, boolean local, Cause cause, long now) {
-    if (cause == Cause.ADOPTED && continues(id)) {
+    if (cause == Cause.ADOPTED && resumeSavedAttempt(id)) {
       return;
     }
     Cause why = cause == Cause.FIRST && triedBefore(task, piece) ? Cause.RESUMED : cause;
@@ -119,7 +119,7 @@ public final class AttemptLog {
 
   /// Marks an earlier balancer's attempt as running again. Returns false if that balancer didn't
   /// save the attempt.
-  private boolean continues(AttemptId id) {
+  private boolean resumeSavedAttempt(AttemptId id) {
     Optional<TaskAttempt> known = unfinished.stream().filter(one -> one.id().equals(id)).findAny();
     known.ifPresent(attempt -> {
       unfinished.remove(attempt);
@@ -155,11 +155,11 @@ public final class AttemptLog {
   public boolean requestImmediateSave(AttemptId id, boolean brief) {
     TaskAttempt attempt = Objects.requireNonNull(running.get(id));
     int index = attempt.index();
-    boolean worth =
+    boolean worthSaving =
         attempt.unusual()
             || index - firstIndex < FIRST_ATTEMPTS
             || (index < USUAL_ATTEMPTS && !brief);
-    if (!worth || kept.size() >= MAX_ATTEMPTS) {
+    if (!worthSaving || kept.size() >= MAX_ATTEMPTS) {
       return false;
     }
     kept.put(index, attempt);
@@ -244,8 +244,8 @@ public final class AttemptLog {
 
   /// Whether unsaved changes have waited long enough to need a command of their own. Returning true
   /// restarts the wait.
-  public boolean asksForSave(long now) {
-    boolean due = !unsaved.isEmpty() && now - savedNanos >= UNSAVED_NANOS;
+  public boolean pollSaveDue(long now) {
+    boolean due = !unsaved.isEmpty() && now - savedNanos >= MAX_SAVE_DELAY_NANOS;
     if (due || unsaved.isEmpty()) {
       savedNanos = now;
     }

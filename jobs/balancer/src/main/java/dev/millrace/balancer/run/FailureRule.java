@@ -29,17 +29,17 @@ public record FailureRule(boolean clustered, int deaths, boolean once) {
   static final FailureRule CONFINED = new FailureRule(true, 5, false);
 
   /// The maximum number of tries for a task whose attempts keep getting lost.
-  static final int TRIES = 5;
+  static final int MAX_LOST_TRIES = 5;
 
   /// The equivalent of `TRIES` in a cluster. The pauses between these tries add up to more than the
   /// time after which a silent node is declared lost.
-  static final int CLUSTER_TRIES = 12;
+  static final int MAX_LOST_TRIES_IN_CLUSTER = 12;
 
   /// The maximum number of tries for a task whose program fails or hits a limit.
   static final int PROGRAM_TRIES = 2;
 
   /// The factor by which a task's limits are raised after it has hit one.
-  static final int MORE_LIMITS = 2;
+  static final int RETRY_LIMIT_FACTOR = 2;
 
   /// The pause before a lost task is retried. It is multiplied by the number of losses.
   static final long RETRY_NANOS = 200_000_000L;
@@ -57,7 +57,7 @@ public record FailureRule(boolean clustered, int deaths, boolean once) {
 
   /// Errors that might not occur on another worker. CANCELLED is included because a worker that
   /// shuts down cancels its attempts.
-  private static final Set<ErrorCode> OF_ONE_WORKER =
+  private static final Set<ErrorCode> WORKER_SPECIFIC_ERRORS =
       Set.of(
           ErrorCode.DISK_FULL,
           ErrorCode.VOLUME_FULL,
@@ -87,7 +87,9 @@ public record FailureRule(boolean clustered, int deaths, boolean once) {
   }
 
   public FailureKind kind(ErrorCode code) {
-    return clustered && OF_ONE_WORKER.contains(code) ? FailureKind.LOST : FailureKind.of(code);
+    return clustered && WORKER_SPECIFIC_ERRORS.contains(code)
+        ? FailureKind.LOST
+        : FailureKind.of(code);
   }
 
   /// Returns the pause before a task's next try, or empty if the task isn't retried.
@@ -96,7 +98,7 @@ public record FailureRule(boolean clustered, int deaths, boolean once) {
   OptionalLong pauseNanos(RetryHistory history, FailureKind kind) {
     boolean again =
         switch (kind) {
-          case LOST -> history.losses() < (clustered ? CLUSTER_TRIES : TRIES);
+          case LOST -> history.losses() < (clustered ? MAX_LOST_TRIES_IN_CLUSTER : MAX_LOST_TRIES);
           case PROGRAM, LIMIT -> !once && history.faults() < PROGRAM_TRIES;
           case FINAL -> false;
         };
@@ -108,13 +110,13 @@ public record FailureRule(boolean clustered, int deaths, boolean once) {
   /// Whether a task's final failure ends the whole job.
   ///
   /// @param stage the stage, in which the task has already been set aside
-  /// @param each whether each input has its own output
-  static boolean endsJob(FailureKind kind, StageRun stage, boolean each) {
+  /// @param outputPerInput whether each input has its own output
+  static boolean endsJob(FailureKind kind, StageRun stage, boolean outputPerInput) {
     int aside = stage.setAsideTasks();
     return switch (kind) {
       case LOST, FINAL -> true;
       case PROGRAM, LIMIT ->
-          each
+          outputPerInput
               ? stage.finishedTasks() == 0 && aside >= HOPELESS_INPUTS
               : (stage.finishedTasks() == 0 && aside >= HOPELESS_TASKS)
                   || aside > Math.max(SET_ASIDE_TASKS, stage.tasks() / 10);

@@ -84,15 +84,15 @@ public final class InheritedAttempts {
   }
 
   /// Removes and returns the matching attempts, in `BEST_FIRST` order.
-  public List<Item> take(Predicate<Item> wanted) {
-    List<Item> taken = find(wanted);
+  public List<Item> take(Predicate<Item> filter) {
+    List<Item> taken = find(filter);
     taken.forEach(item -> items.remove(item.held().attempt()));
     return taken;
   }
 
-  private List<Item> find(Predicate<Item> wanted) {
+  private List<Item> find(Predicate<Item> filter) {
     return items.isEmpty()
         ? List.of()
-        : items.values().stream().filter(wanted).sorted(BEST_FIRST).toList();
+        : items.values().stream().filter(filter).sorted(BEST_FIRST).toList();
   }
 }

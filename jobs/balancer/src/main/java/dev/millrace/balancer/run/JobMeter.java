@@ -43,14 +43,14 @@ final class JobMeter {
 
   /// Builds the job's progress report, including an estimate of the remaining time.
   ///
-  /// @param goesOn whether more tasks may run
+  /// @param mayRunMoreTasks whether more tasks may run
   /// @param usableSlots the number of slots that this job can expect to use
   JobProgress progress(
-      Job job, long revision, StageRun stage, boolean goesOn, long now, int usableSlots) {
+      Job job, long revision, StageRun stage, boolean mayRunMoreTasks, long now, int usableSlots) {
     long total = stage.totalBytes();
     long done = job.state() == JobState.SUCCEEDED ? total : stage.bytesDone();
     Optional<Remaining> remaining =
-        goesOn
+        mayRunMoreTasks
             ? RemainingTimeEstimator.remaining(
                 total - done + laterBytes(stage),
                 stage.paces(now),

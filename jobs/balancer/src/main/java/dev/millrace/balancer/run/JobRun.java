@@ -145,7 +145,7 @@ public final class JobRun {
   }
 
   /// Sets the rule for failures, before the first task begins.
-  public void follow(FailureRule other) {
+  public void setFailureRule(FailureRule other) {
     rule = other;
   }
 
@@ -223,7 +223,7 @@ public final class JobRun {
       revision++;
       return;
     }
-    stage.take(result);
+    stage.addResult(result);
     stage.learnPace(result);
     unrecorded.add(result, now);
     files.ifPresent(fileSet -> fileSet.add(result));
@@ -234,7 +234,7 @@ public final class JobRun {
   }
 
   /// Requeues a piece that a volunteer has finished, so that it is verified by computing it again.
-  public void check(Piece piece) {
+  public void requeueForVerification(Piece piece) {
     stage.stopped(piece.task());
     if (phase instanceof Phase.Running) {
       stage.waitAgain(piece, TaskAttempt.Cause.CHECK);
@@ -254,7 +254,7 @@ public final class JobRun {
     }
     stages.subList(1, stages.size()).clear();
     unrecorded.removeIf(result -> result.stage() > 0);
-    turnTo(0);
+    switchToStage(0);
     repeat(doubted, TaskAttempt.Cause.CHECK);
     return true;
   }
@@ -265,7 +265,7 @@ public final class JobRun {
   public void failed(Piece piece, TaskFailure how, long now) {
     stage.stopped(piece.task());
     if (phase instanceof Phase.Running running) {
-      stage.note(piece.task(), history -> history.failed(how));
+      stage.updateHistory(piece.task(), history -> history.failed(how));
       rule.pauseNanos(stage.history(piece.task()), how.kind())
           .ifPresentOrElse(
               pause -> stage.waitAgain(piece, now + pause), () -> setAside(running, how, now));
@@ -320,7 +320,7 @@ public final class JobRun {
         && stage.stage() > 0
         && repeat(stages.get(stage.stage() - 1), lost, cause)) {
       stage.interrupt();
-      turnTo(stage.stage() - 1);
+      switchToStage(stage.stage() - 1);
       any = true;
     }
     if (any) {
@@ -337,7 +337,7 @@ public final class JobRun {
     return !gone.isEmpty();
   }
 
-  private void turnTo(int number) {
+  private void switchToStage(int number) {
     stage = stages.get(number);
     shown = reducing() ? shown : stage;
   }
@@ -364,7 +364,7 @@ public final class JobRun {
         number,
         phase);
     stages.add(new StageRun(number, rest, done));
-    turnTo(number);
+    switchToStage(number);
     if (!stage.complete()) {
       enter(new Phase.Running(Optional.empty()));
     }
@@ -406,7 +406,7 @@ public final class JobRun {
   /// Returns the next catalog operation that the job needs.
   public CatalogAction action(long now) {
     CatalogAction await = new CatalogAction.Await();
-    if (!backoff.over(now)) {
+    if (!backoff.isDue(now)) {
       return await;
     }
     return switch (phase) {
@@ -486,7 +486,7 @@ public final class JobRun {
     refusals = 0;
     backoff.reset();
     if (planning() && wentBack() && unrecorded.isEmpty()) {
-      turnTo(stage.stage() + 1);
+      switchToStage(stage.stage() + 1);
       enter(new Phase.Running(Optional.empty()));
       revision++;
     }
@@ -496,14 +496,14 @@ public final class JobRun {
   public void recordFailed(MillraceException why, long now) {
     if (stopping()) {
       unrecorded.drop();
-    } else if (why.code() == ErrorCode.CHUNK_GONE && !awaitsExplanation()) {
+    } else if (why.code() == ErrorCode.CHUNK_GONE && !retryChunkGone()) {
       stop(Optional.of(ErrorMessage.of(why)), now);
     } else {
-      backoff.begin(now);
+      backoff.recordFailure(now);
     }
   }
 
-  private boolean awaitsExplanation() {
+  private boolean retryChunkGone() {
     refusals++;
     return rule.clustered() && refusals <= UNEXPLAINED_REFUSALS;
   }
@@ -514,9 +514,9 @@ public final class JobRun {
     if (cancelled()) {
       stop(Optional.empty(), now);
     } else if (why.code().kind() == ErrorCode.Kind.RETRYABLE) {
-      backoff.begin(now);
-    } else if (why.code() == ErrorCode.CHUNK_GONE && awaitsExplanation()) {
-      backoff.begin(now);
+      backoff.recordFailure(now);
+    } else if (why.code() == ErrorCode.CHUNK_GONE && retryChunkGone()) {
+      backoff.recordFailure(now);
     } else {
       stop(Optional.of(ErrorMessage.of(why)), now);
     }
@@ -527,7 +527,7 @@ public final class JobRun {
   public void endFailed(MillraceException why, long now) {
     if (why.code().kind() == ErrorCode.Kind.RETRYABLE
         || why.code().kind() == ErrorCode.Kind.EXHAUSTED) {
-      backoff.begin(now);
+      backoff.recordFailure(now);
       revision++;
       return;
     }
@@ -556,7 +556,7 @@ public final class JobRun {
   /// @param cut returns new pieces, starting at the piece that it is given
   public void recut(Function<Piece, List<Piece>> cut) {
     if (phase instanceof Phase.Running && stage.stage() == 0 && stage.totalBytes() > 0) {
-      stage.untouched().ifPresent(from -> stage.recut(cut.apply(from)));
+      stage.firstUnstartedPiece().ifPresent(from -> stage.recut(cut.apply(from)));
       revision++;
     }
   }

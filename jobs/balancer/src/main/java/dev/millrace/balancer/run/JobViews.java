@@ -95,10 +95,10 @@ public final class JobViews {
     String text =
         "job %s: %s of %s tasks failed: %s, then run 'millrace retry %s --failed' to rerun only those tasks"
             .formatted(id, stage.setAsideTasks(), stage.tasks(), first.text(), id);
-    return counted(first.reworded(text), stage).with(ErrorInfo.RETRY_FAILED, true);
+    return withTaskCounts(first.reworded(text), stage).with(ErrorInfo.RETRY_FAILED, true);
   }
 
-  private static ErrorMessage counted(ErrorMessage failure, StageRun stage) {
+  private static ErrorMessage withTaskCounts(ErrorMessage failure, StageRun stage) {
     return failure.with("failedTasks", stage.setAsideTasks()).with("tasks", stage.tasks());
   }
 
@@ -116,7 +116,7 @@ public final class JobViews {
                 job.id(),
                 first.text(),
                 stage.finishedTasks() > 0 ? ": the completed outputs were stored" : "");
-    return counted(first.reworded(text), stage);
+    return withTaskCounts(first.reworded(text), stage);
   }
 
   /// Returns the error for a failed job of which nothing is kept.
@@ -165,7 +165,7 @@ public final class JobViews {
         why.info());
   }
 
-  public static ErrorMessage deadly(TaskId task, int deaths) {
+  public static ErrorMessage crashedWorkersError(TaskId task, int deaths) {
     String text =
         "task %s: %s workers stopped while running it: check their logs to see whether the program crashed them"
             .formatted(task, deaths);

@@ -26,7 +26,7 @@ public final class MissingAttempts {
 
   /// The attempts that the saved history shows as running or blamed, and whose stages haven't
   /// resumed yet.
-  private final List<TaskAttempt> running = new ArrayList<>();
+  private final List<TaskAttempt> unresolved = new ArrayList<>();
 
   private record CrashedAttempt(TaskAttempt attempt, StageRun stage) {}
 
@@ -39,13 +39,13 @@ public final class MissingAttempts {
         .filter(one ->
             one.outcome() == TaskAttempt.Outcome.RUNNING
                 || one.outcome() == TaskAttempt.Outcome.BLAMED)
-        .forEach(running::add);
+        .forEach(unresolved::add);
   }
 
   /// Returns the pieces of input whose boundaries must stay the same when the job resumes, so that
   /// their crash counts still apply.
   public List<Piece> pieces() {
-    return running.stream()
+    return unresolved.stream()
         .filter(one -> one.task().stage() == 0)
         .map(MissingAttempts::piece)
         .toList();
@@ -63,28 +63,31 @@ public final class MissingAttempts {
   /// this before any task is adopted or started.
   public void countCrashes(JobRun run, List<InheritedAttempts.Item> held, long now) {
     StageRun stage = run.stage();
-    for (TaskAttempt attempt : running) {
+    for (TaskAttempt attempt : unresolved) {
       if (waits(attempt, stage)) {
         int task = attempt.task().task();
         if (attempt.cause() == TaskAttempt.Cause.TRIAL && stage.history(task).deaths() == 0) {
-          stage.note(task, history -> history.plusDeaths(1));
+          stage.updateHistory(task, history -> history.plusDeaths(1));
         }
         if (held.stream().noneMatch(item -> item.held().attempt().equals(attempt.id()))) {
-          stage.note(task, history -> history.plusDeaths(1).next(TaskAttempt.Cause.RESUMED));
+          stage.updateHistory(
+              task, history -> history.plusDeaths(1).next(TaskAttempt.Cause.RESUMED));
           missing.put(attempt.id(), new CrashedAttempt(attempt, stage));
           run.attempts().amend(attempt, TaskAttempt.Outcome.BLAMED);
           blamedNanos = now;
         }
       }
     }
-    running.removeIf(attempt -> attempt.task().stage() <= stage.stage());
+    unresolved.removeIf(attempt -> attempt.task().stage() <= stage.stage());
   }
 
   /// Clears the blame for an attempt when a worker reports late that it still holds it.
   public void clearBlame(JobRun run, AttemptId id) {
     CrashedAttempt crashed = missing.remove(id);
     if (crashed != null) {
-      crashed.stage().note(crashed.attempt().task().task(), history -> history.plusDeaths(-1));
+      crashed
+          .stage()
+          .updateHistory(crashed.attempt().task().task(), history -> history.plusDeaths(-1));
       run.attempts().amend(crashed.attempt(), TaskAttempt.Outcome.ABANDONED);
     }
   }
@@ -112,7 +115,7 @@ public final class MissingAttempts {
       Piece piece = piece(attempt);
       int deaths = run.stage().history(piece.task()).deaths();
       if (waits(attempt, run.stage()) && deaths >= run.rule().deaths()) {
-        ErrorMessage error = JobViews.deadly(attempt.task(), deaths);
+        ErrorMessage error = JobViews.crashedWorkersError(attempt.task(), deaths);
         run.started(piece.task(), now);
         run.failed(
             piece,

@@ -32,10 +32,10 @@ import java.util.Set;
 /// log. Not thread-safe. See decision 12.
 public final class OutputFileSet {
   /// The maximum total size of all keys in UTF-8 bytes, which is half of the largest log entry.
-  static final long KEY_BYTES = 8 * ByteUnits.MIB;
+  static final long MAX_KEY_BYTES = 8 * ByteUnits.MIB;
 
   private final ObjectKey prefix;
-  private final Map<String, Integer> tasks = new HashMap<>();
+  private final Map<String, Integer> taskByFileName = new HashMap<>();
   private long keyBytes;
   private Optional<String> refusal = Optional.empty();
 
@@ -53,7 +53,7 @@ public final class OutputFileSet {
   /// Adds the files that a task wrote.
   void add(TaskResult result) {
     try {
-      take(result);
+      addOrThrow(result);
     } catch (MillraceException e) {
       refusal = Optional.of(String.valueOf(e.getMessage()));
     }
@@ -62,14 +62,14 @@ public final class OutputFileSet {
   /// Removes the files of a task that will be rerun.
   void remove(TaskResult result) {
     for (TaskFile file : FileTable.read(result.state())) {
-      tasks.remove(file.name());
+      taskByFileName.remove(file.name());
       keyBytes -= key(prefix, file).utf8().length;
     }
   }
 
-  private void take(TaskResult result) {
+  private void addOrThrow(TaskResult result) {
     for (TaskFile file : FileTable.read(result.state())) {
-      Integer other = tasks.putIfAbsent(file.name(), result.task());
+      Integer other = taskByFileName.putIfAbsent(file.name(), result.task());
       if (other != null) {
         int first = Math.min(other, result.task());
         throw new MillraceException(
@@ -79,12 +79,12 @@ public final class OutputFileSet {
       }
       keyBytes += key(prefix, file).utf8().length;
     }
-    if (tasks.size() > PublishFiles.FILES) {
-      throw tooLarge(tasks.size() + " files", PublishFiles.FILES + "");
+    if (taskByFileName.size() > PublishFiles.FILES) {
+      throw tooLarge(taskByFileName.size() + " files", PublishFiles.FILES + "");
     }
-    if (keyBytes > KEY_BYTES) {
+    if (keyBytes > MAX_KEY_BYTES) {
       throw tooLarge(
-          "names of " + ByteUnits.format(keyBytes) + " together", ByteUnits.format(KEY_BYTES));
+          "names of " + ByteUnits.format(keyBytes) + " together", ByteUnits.format(MAX_KEY_BYTES));
     }
   }
 
@@ -101,7 +101,7 @@ public final class OutputFileSet {
 
   /// Validates a task result from a worker: its file table must list only files of that task, whose
   /// sizes match the extents (chunk ranges) of the task's output.
-  public static boolean fits(JobId job, TaskResult result) {
+  public static boolean hasValidFileTable(JobId job, TaskResult result) {
     List<TaskFile> files;
     try {
       files = FileTable.read(result.state());

@@ -38,7 +38,9 @@ public record RetryHistory(
     Set<NodeId> nodes = new HashSet<>(failedOn);
     nodes.add(how.node());
     Try limited =
-        how.kind() == FailureKind.LIMIT ? new Try(tried.number(), FailureRule.MORE_LIMITS) : tried;
+        how.kind() == FailureKind.LIMIT
+            ? new Try(tried.number(), FailureRule.RETRY_LIMIT_FACTOR)
+            : tried;
     return how.kind() == FailureKind.LOST
         ? new RetryHistory(limited, cause, losses + 1, faults, deaths, nodes)
         : new RetryHistory(limited, cause, losses, faults + 1, deaths, nodes);

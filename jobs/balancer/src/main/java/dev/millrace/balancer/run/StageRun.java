@@ -81,7 +81,7 @@ public final class StageRun {
   private Optional<Pace> expected = Optional.empty();
 
   /// The sum of `paces`.
-  private Pace together = new Pace(0, 0);
+  private Pace paceSum = new Pace(0, 0);
 
   private int finished;
   private int setAside;
@@ -102,7 +102,7 @@ public final class StageRun {
     }
     for (TaskResult result : done) {
       total += result.inputBytes();
-      take(result);
+      addResult(result);
     }
     this.totalBytes = total;
     Check.that(waiting.size() == rest.size(), "a task is there twice");
@@ -200,7 +200,7 @@ public final class StageRun {
     return history.getOrDefault(task, RetryHistory.NONE);
   }
 
-  public void note(int task, UnaryOperator<RetryHistory> change) {
+  public void updateHistory(int task, UnaryOperator<RetryHistory> change) {
     history.put(task, change.apply(history(task)));
   }
 
@@ -226,7 +226,7 @@ public final class StageRun {
     Check.that(running.remove(task) != null, "task %d was not running", task);
   }
 
-  void take(TaskResult result) {
+  void addResult(TaskResult result) {
     Check.that(
         result.task() < results.length && results[result.task()] == null,
         "task %s of %d finished twice",
@@ -256,12 +256,12 @@ public final class StageRun {
 
   void waitAgain(Piece piece, TaskAttempt.Cause cause) {
     waiting.put(piece.task(), piece);
-    note(piece.task(), before -> before.next(cause));
+    updateHistory(piece.task(), before -> before.next(cause));
   }
 
   /// Requeues a task that didn't crash its latest worker, and resets its count of worker deaths.
   private void waitBlameless(Piece piece, TaskAttempt.Cause cause) {
-    note(piece.task(), before -> before.plusDeaths(-before.deaths()));
+    updateHistory(piece.task(), before -> before.plusDeaths(-before.deaths()));
     waitAgain(piece, cause);
   }
 
@@ -315,7 +315,7 @@ public final class StageRun {
   }
 
   /// Returns the first of the never-started pieces at the end of the input.
-  Optional<Piece> untouched() {
+  Optional<Piece> firstUnstartedPiece() {
     Optional<Piece> first = Optional.empty();
     int expected = results.length - 1;
     for (Piece piece : waiting.descendingMap().values()) {
@@ -330,9 +330,10 @@ public final class StageRun {
 
   /// Replaces the never-started pieces at the end of the input.
   ///
-  /// @param pieces the new pieces, in order, from the start of [#untouched] to the end of the input
+  /// @param pieces the new pieces, in order, from the start of [#firstUnstartedPiece] to the end of
+  ///   the input
   void recut(List<Piece> pieces) {
-    Piece from = untouched().orElseThrow();
+    Piece from = firstUnstartedPiece().orElseThrow();
     long bytes = 0;
     for (Piece piece : waiting.tailMap(from.task(), true).values()) {
       bytes += piece.lengthBytes();
@@ -384,10 +385,10 @@ public final class StageRun {
       Pace oldest = paces.size() == PACE_SAMPLES ? paces.removeFirst() : new Pace(0, 0);
       Pace pace = new Pace(result.inputBytes(), result.elapsedMillis() * NANOS_PER_MILLI);
       paces.add(pace);
-      together =
+      paceSum =
           new Pace(
-              together.bytes() + pace.bytes() - oldest.bytes(),
-              together.nanos() + pace.nanos() - oldest.nanos());
+              paceSum.bytes() + pace.bytes() - oldest.bytes(),
+              paceSum.nanos() + pace.nanos() - oldest.nanos());
     }
   }
 
@@ -403,7 +404,7 @@ public final class StageRun {
 
   /// How long a piece takes at the mean pace.
   public long expectedNanos(Piece piece) {
-    return (measured() ? Optional.of(together) : expected)
+    return (measured() ? Optional.of(paceSum) : expected)
         .map(pace -> pace.nanosFor(piece.lengthBytes()))
         .orElse(USUAL_PIECE_NANOS);
   }

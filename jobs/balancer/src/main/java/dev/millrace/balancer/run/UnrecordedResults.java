@@ -10,10 +10,10 @@ import java.util.function.Predicate;
 /// which keeps the number of log entries low while losing little work in a crash. Not thread-safe.
 public final class UnrecordedResults {
   /// Results are recorded at once when this many are waiting.
-  static final int TASKS = 64;
+  static final int MAX_BATCH_TASKS = 64;
 
   /// Results are recorded when one has waited this long.
-  public static final long NANOS = 500_000_000L;
+  public static final long MAX_WAIT_NANOS = 500_000_000L;
 
   /// About how many bytes a batch may have in the catalog's log, unless a single result has more.
   private static final long BATCH_BYTES = ByteUnits.MIB;
@@ -22,7 +22,7 @@ public final class UnrecordedResults {
 
   private final List<TaskResult> results = new ArrayList<>();
   private long sinceNanos;
-  private boolean awaited;
+  private boolean expedited;
   private boolean dropped;
 
   void add(TaskResult result, long now) {
@@ -46,8 +46,8 @@ public final class UnrecordedResults {
 
   /// Whether a batch should be recorded now.
   boolean due(long now) {
-    return results.size() >= TASKS
-        || (!results.isEmpty() && (awaited || now - sinceNanos >= NANOS));
+    return results.size() >= MAX_BATCH_TASKS
+        || (!results.isEmpty() && (expedited || now - sinceNanos >= MAX_WAIT_NANOS));
   }
 
   /// Whether the catalog may lack this result.
@@ -59,8 +59,8 @@ public final class UnrecordedResults {
   ///
   /// @return false if that had already been requested
   boolean expedite() {
-    boolean first = !awaited;
-    awaited = true;
+    boolean first = !expedited;
+    expedited = true;
     return first;
   }
 
@@ -68,7 +68,7 @@ public final class UnrecordedResults {
   List<TaskResult> batch() {
     int count = 0;
     long bytes = 0;
-    while (count < Math.min(TASKS, results.size())) {
+    while (count < Math.min(MAX_BATCH_TASKS, results.size())) {
       TaskResult result = results.get(count);
       bytes += result.state().length() + (long) EXTENT_BYTES * result.output().extents().size();
       if (count > 0 && bytes > BATCH_BYTES) {
@@ -82,7 +82,7 @@ public final class UnrecordedResults {
   /// Removes the first `count` results, which are now recorded in the catalog.
   void recorded(int count, long now) {
     results.subList(0, count).clear();
-    awaited = false;
+    expedited = false;
     sinceNanos = now;
   }
 

@@ -64,25 +64,25 @@ final class AttemptTable {
   /// is held back until the attempt is saved in the catalog, where the next balancer would find it.
   void start(TaskPlacement.Choice choice, long now) {
     LiveAttempt attempt = add(new AttemptId(epoch, ++lastNumber), choice, now);
-    LiveJob live = choice.live();
+    LiveJob job = choice.live();
     var start =
-        new WorkerDirective.Start(choice.worker().node(), live.order(attempt.id, choice.piece()));
-    if (live.run.rule().unconfined()
-        && live.run
+        new WorkerDirective.Start(choice.worker().node(), job.order(attempt.id, choice.piece()));
+    if (job.run.rule().unconfined()
+        && job.run
             .attempts()
-            .requestImmediateSave(attempt.id, live.run.stage().isShortPiece(choice.piece()))) {
-      live.unsent.put(attempt.id, start);
+            .requestImmediateSave(attempt.id, job.run.stage().isShortPiece(choice.piece()))) {
+      job.unsent.put(attempt.id, start);
     } else {
       directives.accept(start);
     }
   }
 
   /// Sends a job's held-back orders whose attempts have now been saved in the catalog.
-  void sendAnnounced(LiveJob live, long now) {
-    for (WorkerDirective.Start start : List.copyOf(live.unsent.values())) {
+  void sendAnnounced(LiveJob job, long now) {
+    for (WorkerDirective.Start start : List.copyOf(job.unsent.values())) {
       LiveAttempt attempt = Objects.requireNonNull(attempts.get(start.order().attempt()));
-      if (!attempt.worker.suspect && !live.run.attempts().announced().contains(attempt.id)) {
-        live.unsent.remove(attempt.id);
+      if (!attempt.worker.suspect && !job.run.attempts().announced().contains(attempt.id)) {
+        job.unsent.remove(attempt.id);
         attempt.startedNanos = now;
         directives.accept(start);
       }
@@ -91,29 +91,29 @@ final class AttemptTable {
 
   /// Registers an attempt as started.
   LiveAttempt add(AttemptId id, TaskPlacement.Choice choice, long now) {
-    LiveJob live = choice.live();
+    LiveJob job = choice.live();
     WorkerLoad worker = choice.worker();
     int task = choice.piece().task();
-    if (live.attempts.containsKey(task)) {
-      live.run.stage().note(task, history -> history.next(choice.cause()));
+    if (job.attempts.containsKey(task)) {
+      job.run.stage().updateHistory(task, history -> history.next(choice.cause()));
     } else {
-      live.run.started(task, now);
+      job.run.started(task, now);
     }
     LiveAttempt attempt = new LiveAttempt(id, choice, now);
     attempts.put(id, attempt);
-    live.attempts.computeIfAbsent(task, _ -> new ArrayList<>()).add(attempt);
-    live.workers.add(worker.node());
+    job.attempts.computeIfAbsent(task, _ -> new ArrayList<>()).add(attempt);
+    job.workers.add(worker.node());
     worker.takenPlaces++;
-    if (live.runsCommands()) {
+    if (job.runsCommands()) {
       worker.commands.add(attempt);
     }
     worker.trials += attempt.onTrial ? 1 : 0;
-    worker.countAttempts(live, 1);
-    boolean local = live.holders(choice.piece()).contains(worker.node());
+    worker.countAttempts(job, 1);
+    boolean local = job.holders(choice.piece()).contains(worker.node());
     if (local) {
-      live.placement.foundLocal(worker.node());
+      job.placement.foundLocal(worker.node());
     }
-    live.run
+    job.run
         .attempts()
         .started(
             id,
@@ -128,9 +128,9 @@ final class AttemptTable {
 
   /// Records how much a running attempt has read. The status may arrive after the attempt has
   /// ended.
-  void read(NodeId from, TaskStatus status, long now) {
+  void recordProgress(NodeId from, TaskStatus status, long now) {
     LiveAttempt attempt = attempts.get(status.attempt());
-    if (attempt == null || !attempt.wanted) {
+    if (attempt == null || !attempt.resultNeeded) {
       return;
     }
     if (!attempt.worker.node().equals(from)
@@ -150,10 +150,10 @@ final class AttemptTable {
 
   /// Processes a worker's report.
   ///
-  /// @param accepted called with a result that has won
+  /// @param onResultAccepted called with a result that has won
   /// @return the job that changed, if any
   Optional<LiveJob> report(
-      NodeId from, TaskReport report, BiConsumer<LiveJob, TaskResult> accepted, long now) {
+      NodeId from, TaskReport report, BiConsumer<LiveJob, TaskResult> onResultAccepted, long now) {
     LiveAttempt attempt = attempts.get(report.attempt());
     if (attempt == null || !attempt.worker.node().equals(from)) {
       // The attempt isn't discarded, because the report may repeat a recorded result. A worker may
@@ -171,16 +171,16 @@ final class AttemptTable {
       }
       case TaskReport.Finished finished -> {
         remove(attempt);
-        if (attempt.wanted) {
+        if (attempt.resultNeeded) {
           finish(attempt, finished.result(), now)
-              .ifPresent(result -> accepted.accept(attempt.live, result));
+              .ifPresent(result -> onResultAccepted.accept(attempt.live, result));
         } else {
           refusedReports++;
         }
       }
       case TaskReport.Failed failed -> {
         remove(attempt);
-        if (attempt.wanted) {
+        if (attempt.resultNeeded) {
           // A failure reported by a volunteer isn't trusted to fail the job.
           FailureKind kind =
               attempt.worker.volunteer()
@@ -200,7 +200,7 @@ final class AttemptTable {
   /// Handles a finished attempt. Returns its result if the result is accepted, or empty if it is
   /// invalid or must first be confirmed by a second computation.
   private Optional<TaskResult> finish(LiveAttempt attempt, TaskResult result, long now) {
-    LiveJob live = attempt.live;
+    LiveJob job = attempt.live;
     Optional<String> flaw = attempt.rejectionReason(result);
     if (flaw.isPresent()) {
       directives.accept(new WorkerDirective.Discard(attempt.worker.node(), attempt.id));
@@ -213,8 +213,8 @@ final class AttemptTable {
       return Optional.empty();
     }
     attempt.worker.losses.reset();
-    live.run.attempts().slot(attempt.id, result.slot());
-    Optional<TaskResult> judged = live.verifier.verify(result, attempt.worker.offer);
+    job.run.attempts().slot(attempt.id, result.slot());
+    Optional<TaskResult> judged = job.verifier.verify(result, attempt.worker.offer);
     judged.ifPresentOrElse(winner -> accept(attempt, winner, now), () -> awaitCheck(attempt, now));
     return judged;
   }
@@ -225,42 +225,42 @@ final class AttemptTable {
     directives.accept(new WorkerDirective.Discard(attempt.worker.node(), attempt.id));
     detach(attempt, Outcome.COMPARED, "", now);
     if (!attempt.live.attempts.containsKey(attempt.piece.task())) {
-      attempt.live.run.check(attempt.piece);
+      attempt.live.run.requeueForVerification(attempt.piece);
     }
   }
 
   private void accept(LiveAttempt attempt, TaskResult result, long now) {
-    LiveJob live = attempt.live;
+    LiveJob job = attempt.live;
     if (attempt.id.epoch() < epoch) {
-      live.run.attempts().finishedAfter(attempt.id, result.elapsedMillis());
+      job.run.attempts().finishedAfter(attempt.id, result.elapsedMillis());
     }
     detach(attempt, Outcome.FINISHED, "", now);
-    for (LiveAttempt loser : List.copyOf(live.attemptsOf(attempt.piece.task()))) {
+    for (LiveAttempt loser : List.copyOf(job.attemptsOf(attempt.piece.task()))) {
       discard(loser, Outcome.SUPERSEDED, "node " + result.node().brief() + " finished first", now);
     }
-    live.unreleased.add(new LiveJob.AcceptedAttempt(attempt.id, result));
-    live.run.finished(result, now);
+    job.unreleased.add(new LiveJob.AcceptedAttempt(attempt.id, result));
+    job.run.finished(result, now);
   }
 
-  private void fail(LiveAttempt attempt, TaskFailure how, Outcome outcome, long now) {
-    LiveJob live = attempt.live;
+  private void fail(LiveAttempt attempt, TaskFailure failure, Outcome outcome, long now) {
+    LiveJob job = attempt.live;
     int task = attempt.piece.task();
-    detach(attempt, attempt.cancelled ? Outcome.CANCELLED : outcome, how.message(), now);
+    detach(attempt, attempt.cancelled ? Outcome.CANCELLED : outcome, failure.message(), now);
     if (attempt.worker.volunteer()) {
-      live.verifier.withhold(task);
+      job.verifier.withhold(task);
     }
-    if (how.kind() == FailureKind.LOST) {
-      live.placement.avoid(how.node(), now);
+    if (failure.kind() == FailureKind.LOST) {
+      job.placement.avoid(failure.node(), now);
       if (!attempt.cancelled) {
-        attempt.worker.losses.lost(attempt.startedNanos, how.message(), now);
+        attempt.worker.losses.lost(attempt.startedNanos, failure.message(), now);
       }
     } else {
       attempt.worker.losses.reset();
     }
-    if (live.attempts.containsKey(task)) {
-      live.run.stage().note(task, history -> history.failed(how));
+    if (job.attempts.containsKey(task)) {
+      job.run.stage().updateHistory(task, history -> history.failed(failure));
     } else {
-      live.run.failed(attempt.piece, how, now);
+      job.run.failed(attempt.piece, failure, now);
     }
   }
 
@@ -268,7 +268,7 @@ final class AttemptTable {
   void suspected(WorkerLoad worker, boolean suspect, long now) {
     if (worker.suspect != suspect) {
       worker.suspect = suspect;
-      for (LiveAttempt attempt : of(worker)) {
+      for (LiveAttempt attempt : attemptsOn(worker)) {
         attempt.blamed =
             suspect && attempt.computing() && now - attempt.startedNanos >= SILENCE_NANOS;
       }
@@ -277,13 +277,17 @@ final class AttemptTable {
 
   /// Ends the attempts of a worker that is gone.
   void lost(WorkerLoad worker, long now) {
-    for (LiveAttempt attempt : of(worker)) {
+    for (LiveAttempt attempt : attemptsOn(worker)) {
       boolean blamed =
           !worker.volunteer() && (worker.suspect ? attempt.blamed : attempt.computing());
       remove(attempt);
-      if (attempt.wanted) {
+      if (attempt.resultNeeded) {
         if (blamed) {
-          attempt.live.run.stage().note(attempt.piece.task(), history -> history.plusDeaths(1));
+          attempt
+              .live
+              .run
+              .stage()
+              .updateHistory(attempt.piece.task(), history -> history.plusDeaths(1));
         }
         boolean noted = blamed && attempt.live.run.rule().unconfined();
         fail(attempt, loss(attempt), noted ? Outcome.BLAMED : Outcome.LOST, now);
@@ -296,7 +300,8 @@ final class AttemptTable {
     int deaths = run.stage().history(attempt.piece.task()).deaths();
 
     return deaths >= run.rule().deaths()
-        ? attempt.failure(FailureKind.PROGRAM, JobViews.deadly(attempt.task, deaths), "")
+        ? attempt.failure(
+            FailureKind.PROGRAM, JobViews.crashedWorkersError(attempt.task, deaths), "")
         : attempt.failure(
             FailureKind.LOST,
             ErrorMessage.of(
@@ -307,17 +312,17 @@ final class AttemptTable {
             "");
   }
 
-  private List<LiveAttempt> of(WorkerLoad worker) {
+  private List<LiveAttempt> attemptsOn(WorkerLoad worker) {
     return attempts.values().stream().filter(attempt -> attempt.worker.equals(worker)).toList();
   }
 
   /// Asks the attempts of a job to stop. The job does not wait for those of suspect workers.
-  void cancel(LiveJob live, long now) {
-    for (LiveAttempt attempt : live.allAttempts()) {
+  void cancel(LiveJob job, long now) {
+    for (LiveAttempt attempt : job.allAttempts()) {
       if (attempt.worker.suspect || !attempt.sent()) {
         discard(attempt, Outcome.CANCELLED, "", now);
-        if (!live.attempts.containsKey(attempt.piece.task())) {
-          live.run.stage().stopped(attempt.piece.task());
+        if (!job.attempts.containsKey(attempt.piece.task())) {
+          job.run.stage().stopped(attempt.piece.task());
         }
       } else if (!attempt.cancelled) {
         attempt.cancelled = true;
@@ -327,18 +332,18 @@ final class AttemptTable {
   }
 
   /// Abandons all attempts of a job. The caller must update their tasks.
-  void discardAll(LiveJob live, Outcome outcome, String detail, long now) {
-    live.allAttempts().forEach(attempt -> discard(attempt, outcome, detail, now));
+  void discardAll(LiveJob job, Outcome outcome, String detail, long now) {
+    job.allAttempts().forEach(attempt -> discard(attempt, outcome, detail, now));
   }
 
   /// Lets the workers forget results that have been recorded in the catalog.
-  void release(LiveJob live) {
+  void release(LiveJob job) {
     Map<NodeId, List<AttemptId>> recorded = new HashMap<>();
-    while (live.unreleased.size() > live.run.unrecordedTasks()) {
-      LiveJob.AcceptedAttempt accepted = live.unreleased.removeFirst();
+    while (job.unreleased.size() > job.run.unrecordedTasks()) {
+      LiveJob.AcceptedAttempt onResultAccepted = job.unreleased.removeFirst();
       recorded
-          .computeIfAbsent(accepted.result().node(), _ -> new ArrayList<>())
-          .add(accepted.attempt());
+          .computeIfAbsent(onResultAccepted.result().node(), _ -> new ArrayList<>())
+          .add(onResultAccepted.attempt());
     }
     recorded.forEach((node, ids) -> directives.accept(new WorkerDirective.Release(node, ids)));
   }
@@ -354,7 +359,7 @@ final class AttemptTable {
 
   /// Removes an attempt from its task. The worker may still be running it.
   private static void detach(LiveAttempt attempt, Outcome outcome, String detail, long now) {
-    attempt.wanted = false;
+    attempt.resultNeeded = false;
     List<LiveAttempt> ofTask = attempt.live.attemptsOf(attempt.piece.task());
     ofTask.remove(attempt);
     if (ofTask.isEmpty()) {
@@ -372,8 +377,8 @@ final class AttemptTable {
   }
 
   private static void leavePlace(LiveAttempt attempt) {
-    if (attempt.inPlace) {
-      attempt.inPlace = false;
+    if (attempt.holdsPlace) {
+      attempt.holdsPlace = false;
       attempt.worker.takenPlaces--;
       attempt.worker.commands.remove(attempt);
       attempt.worker.trials -= attempt.onTrial ? 1 : 0;

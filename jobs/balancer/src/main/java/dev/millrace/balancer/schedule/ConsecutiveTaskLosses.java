@@ -12,7 +12,7 @@ import java.util.Optional;
 /// One failover can cost a worker all its running tasks, so these count as a single *round*. A new
 /// round begins with the loss of a task that was started after the previous round began.
 final class ConsecutiveTaskLosses {
-  private static final int REPORTED_ROUNDS = 3;
+  private static final int MIN_REPORTED_ROUNDS = 3;
 
   /// A streak that is shorter than this is reported as a reminder instead of making the cluster
   /// unhealthy, because a failover or one unreadable input can explain it.
@@ -48,7 +48,7 @@ final class ConsecutiveTaskLosses {
   }
 
   Optional<Problem> problem(NodeId worker, long now) {
-    if (rounds < REPORTED_ROUNDS || now - lastRoundNanos > REPORTED_FOR.toNanos()) {
+    if (rounds < MIN_REPORTED_ROUNDS || now - lastRoundNanos > REPORTED_FOR.toNanos()) {
       return Optional.empty();
     }
     return Optional.of(

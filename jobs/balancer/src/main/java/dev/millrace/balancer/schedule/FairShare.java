@@ -52,18 +52,21 @@ record FairShare(WorkerLoad worker, int allSlots, long now) {
   /// Chooses the task that the worker starts next, or returns empty if no job may start one now.
   ///
   /// @param jobs the jobs in the order in which they started
-  /// @param piece returns the task that a given job would start on this worker
-  <T> Optional<T> next(SequencedCollection<LiveJob> jobs, Function<LiveJob, Optional<T>> piece) {
+  /// @param nextTaskOf returns the task that a given job would start on this worker
+  <T> Optional<T> next(
+      SequencedCollection<LiveJob> jobs, Function<LiveJob, Optional<T>> nextTaskOf) {
     Optional<T> next = Optional.empty();
     if (!worker.placeFree()) {
       return next;
     }
     LiveJob best = null;
     for (LiveJob live :
-        worker.onlyKeptLeft() ? jobs.reversed().stream().takeWhile(this::young).toList() : jobs) {
-      if ((worker.slotFree() || mayTakeTurns(live))
+        worker.onlyReservedPlacesLeft()
+            ? jobs.reversed().stream().takeWhile(this::young).toList()
+            : jobs) {
+      if ((worker.slotFree() || mayUseExtraPlace(live))
           && (best == null || ORDER.compare(live, best) < 0)) {
-        Optional<T> found = piece.apply(live);
+        Optional<T> found = nextTaskOf.apply(live);
         if (found.isPresent()) {
           best = live;
           next = found;
@@ -73,7 +76,7 @@ record FairShare(WorkerLoad worker, int allSlots, long now) {
     return next;
   }
 
-  private boolean mayTakeTurns(LiveJob live) {
+  private boolean mayUseExtraPlace(LiveJob live) {
     if (live.run.rule().clustered()
         && live.run.next(now).filter(live.run.stage()::isShortPiece).isPresent()) {
       return true;
@@ -82,8 +85,10 @@ record FairShare(WorkerLoad worker, int allSlots, long now) {
       return false;
     }
     boolean urgent = live.run.job().spec().options().priority() == Priority.HIGH;
-    boolean rest = !worker.onlyKeptLeft() && (live.run.stage().runningTasks() == 0 || urgent);
-    return rest || (young(live) && live.layout.totalBytes() <= SMALL_BYTES_PER_SLOT * allSlots);
+    boolean mayUseUnreservedPlace =
+        !worker.onlyReservedPlacesLeft() && (live.run.stage().runningTasks() == 0 || urgent);
+    return mayUseUnreservedPlace
+        || (young(live) && live.layout.totalBytes() <= SMALL_BYTES_PER_SLOT * allSlots);
   }
 
   private boolean young(LiveJob live) {

@@ -14,7 +14,7 @@ import dev.millrace.plugin.Split;
 final class InputPackingLimit {
   /// The approximate maximum number of pieces in a shell command's job, because each piece costs a
   /// catalog row and a disk sync.
-  static final int COMMAND_PIECES = 4096;
+  static final int MAX_COMMAND_PIECES = 4096;
 
   private InputPackingLimit() {}
 
@@ -24,7 +24,7 @@ final class InputPackingLimit {
       return 1;
     }
     return program instanceof Program.Executable && job.call().split() instanceof Split.WholeFile
-        ? Math.max(1, Math.ceilDiv(job.layout().inputs(), COMMAND_PIECES))
+        ? Math.max(1, Math.ceilDiv(job.layout().inputs(), MAX_COMMAND_PIECES))
         : PieceCutter.PACKED_INPUTS;
   }
 }

@@ -17,14 +17,14 @@ final class JobCapacity {
 
   /// The limit on the text of all programs. Data derived from the text may take twenty times as
   /// much memory.
-  static final long PROGRAM_BYTES = 4 * ByteUnits.MIB;
+  static final long MAX_PROGRAM_BYTES = 4 * ByteUnits.MIB;
 
   /// The limit on the total size of all input names and labels.
-  static final long NAME_BYTES = 24 * ByteUnits.MIB;
+  static final long MAX_NAME_BYTES = 24 * ByteUnits.MIB;
 
   /// The limit on the text of programs that mount many extra files with `--with`. These programs
   /// have a separate budget, so that a few of them can't lock out all other jobs.
-  static final long FILE_LIST_BYTES = 8 * ByteUnits.MIB;
+  static final long MAX_FILE_LIST_BYTES = 8 * ByteUnits.MIB;
 
   private JobCapacity() {}
 
@@ -34,7 +34,7 @@ final class JobCapacity {
   /// @throws MillraceException BUSY
   static void checkFileLists(Collection<LiveJob> jobs) {
     List<LiveJob> large = jobs.stream().filter(JobCapacity::hasManyFiles).toList();
-    if (large.stream().mapToLong(live -> live.programBytes).sum() >= FILE_LIST_BYTES) {
+    if (large.stream().mapToLong(live -> live.programBytes).sum() >= MAX_FILE_LIST_BYTES) {
       throw new MillraceException(
           ErrorCode.BUSY,
           "job: %s jobs with large --with folders are already running: submit it again later"
@@ -61,8 +61,8 @@ final class JobCapacity {
     }
     if (jobs.size() >= MAX_JOBS
         || inputs >= MAX_INPUTS
-        || programBytes >= PROGRAM_BYTES
-        || nameBytes >= NAME_BYTES) {
+        || programBytes >= MAX_PROGRAM_BYTES
+        || nameBytes >= MAX_NAME_BYTES) {
       throw new MillraceException(
           ErrorCode.BUSY,
           "job: %s jobs with %s inputs, %s of arguments and %s of names are in progress: submit it again later"

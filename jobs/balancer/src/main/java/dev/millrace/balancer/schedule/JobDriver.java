@@ -59,7 +59,7 @@ final class JobDriver implements Runnable {
 
   /// The output of a first stage is kept for later jobs if it is at most a quarter of the input's
   /// size. Larger output isn't worth the space, since it can be recomputed.
-  private static final int KEPT_SHARE = 4;
+  private static final int KEPT_OUTPUT_DIVISOR = 4;
 
   private final LiveJobs jobs;
   private final LiveJob live;
@@ -122,11 +122,11 @@ final class JobDriver implements Runnable {
       }
       switch (next.get()) {
         case CatalogAction.Await _ -> {}
-        case CatalogAction.Save duty -> record(duty.results());
-        case CatalogAction.Note _ -> note();
-        case CatalogAction.Plan duty -> plan(duty);
-        case CatalogAction.Publish duty -> publish(duty);
-        case CatalogAction.End duty -> end(duty);
+        case CatalogAction.Save action -> record(action.results());
+        case CatalogAction.Note _ -> saveAttemptHistory();
+        case CatalogAction.Plan action -> plan(action);
+        case CatalogAction.Publish action -> publish(action);
+        case CatalogAction.End action -> end(action);
         case CatalogAction.Done _ -> {
           return;
         }
@@ -134,7 +134,7 @@ final class JobDriver implements Runnable {
     }
   }
 
-  private void note() {
+  private void saveAttemptHistory() {
     try {
       save(List.of());
     } catch (MillraceException e) {
@@ -155,11 +155,11 @@ final class JobDriver implements Runnable {
     }
   }
 
-  private void noteVolunteers(CatalogAction.Publish duty) {
+  private void noteVolunteers(CatalogAction.Publish action) {
     saveVerdicts();
     if (live.usesVolunteers()) {
       Set<VolunteerId> unchecked =
-          duty.pieces().stream()
+          action.pieces().stream()
               .flatMap(piece -> piece.evidence().stream())
               .filter(Evidence::unchecked)
               .flatMap(evidence -> evidence.volunteer().stream())
@@ -179,14 +179,14 @@ final class JobDriver implements Runnable {
     jobs.change(live, (run, now) -> run.recorded(results.size(), now));
   }
 
-  private void plan(CatalogAction.Plan duty) {
-    if (duty.stage() == 0 && live.call.combine() instanceof Combine.Aggregate) {
-      whilePlanning((_, _) -> live.beginReduction(duty.results()));
+  private void plan(CatalogAction.Plan action) {
+    if (action.stage() == 0 && live.call.combine() instanceof Combine.Aggregate) {
+      whilePlanning((_, _) -> live.beginReduction(action.results()));
       return;
     }
     Optional<Stage> next;
     try {
-      next = after(duty);
+      next = nextStage(action);
     } catch (MillraceException e) {
       whilePlanning((run, now) -> run.planFailed(e, now));
       return;
@@ -200,7 +200,7 @@ final class JobDriver implements Runnable {
     }
     stage = next.or(() -> stage); // The last stage may complete twice, if an output was lost.
     whilePlanning((run, now) ->
-        next.ifPresentOrElse(further -> live.begin(further, duty.results()), run::planned));
+        next.ifPresentOrElse(further -> live.begin(further, action.results()), run::planned));
   }
 
   /// Applies a change unless the job was cancelled while the next stage was being planned.
@@ -216,31 +216,32 @@ final class JobDriver implements Runnable {
 
   /// Returns the stage that follows a completed one, or empty if the completed stage's output is
   /// the job's result.
-  private Optional<Stage> after(CatalogAction.Plan duty) {
+  private Optional<Stage> nextStage(CatalogAction.Plan action) {
     if (stage.filter(Stage::last).isPresent()) {
       return Optional.empty();
     }
     return switch (live.call.combine()) {
-      case Combine.Stages stages -> Optional.of(stages.plan().after(duty.stage(), duty.results()));
+      case Combine.Stages stages ->
+          Optional.of(stages.plan().after(action.stage(), action.results()));
       case Combine.ConcatenateInOrder _, Combine.Aggregate _, Combine.Files _ -> Optional.empty();
     };
   }
 
-  private void publish(CatalogAction.Publish duty) {
+  private void publish(CatalogAction.Publish action) {
     if (live.call.combine() instanceof Combine.Files) {
-      publishFiles(duty);
+      publishFiles(action);
     } else {
-      publishObject(duty);
+      publishObject(action);
     }
   }
 
-  private void publishFiles(CatalogAction.Publish duty) {
+  private void publishFiles(CatalogAction.Publish action) {
     Job succeeded;
     try {
-      noteVolunteers(duty);
-      succeeded = commitFiles(duty);
+      noteVolunteers(action);
+      succeeded = commitFiles(action);
     } catch (MillraceException e) {
-      refused(e);
+      handlePublishRefused(e);
       return;
     } catch (RuntimeException e) {
       LOG.error("event=job-answer-failed job={}", id, e);
@@ -264,32 +265,32 @@ final class JobDriver implements Runnable {
         });
   }
 
-  private Job commitFiles(CatalogAction.Publish duty) {
+  private Job commitFiles(CatalogAction.Publish action) {
     if (live.job.spec().program().isStep()) {
       return jobs.outputs()
-          .publishStep(id, duty.results().getFirst(), jobs.unsaved(live), notes(duty));
+          .publishStep(id, action.results().getFirst(), jobs.unsaved(live), notes(action));
     }
     var publish =
         new CatalogCommand.PublishFiles(
             id,
-            OutputFileSet.of(duty.job(), duty.results()),
-            nodes(duty),
+            OutputFileSet.of(action.job(), action.results()),
+            nodes(action),
             jobs.unsaved(live),
-            VolunteerWork.of(duty.pieces().stream()),
-            notes(duty),
+            VolunteerWork.of(action.pieces().stream()),
+            notes(action),
             List.of());
     return jobs.outputs().publish(live.admitted.spec(), publish);
   }
 
-  private void publishObject(CatalogAction.Publish duty) {
-    Optional<Stored> made = result(duty);
+  private void publishObject(CatalogAction.Publish action) {
+    Optional<Stored> made = result(action);
     if (made.isEmpty()) {
       return;
     }
     StoredVersion version;
-    List<NodeId> nodes = nodes(duty);
+    List<NodeId> nodes = nodes(action);
     try {
-      noteVolunteers(duty);
+      noteVolunteers(action);
       version =
           catalog.execute(
               new CatalogCommand.PublishJob(
@@ -297,16 +298,16 @@ final class JobDriver implements Runnable {
                   JobVersions.resultVersionId(id),
                   made.get(),
                   nodes,
-                  kept(duty),
+                  reusableParts(action),
                   jobs.unsaved(live),
-                  VolunteerWork.of(duty.pieces().stream()),
-                  notes(duty)));
+                  VolunteerWork.of(action.pieces().stream()),
+                  notes(action)));
     } catch (MillraceException e) {
-      refused(e);
+      handlePublishRefused(e);
       return;
     }
     LOG.info("event=job-succeeded job={} bytes={}", id, version.sizeBytes());
-    Job succeeded = duty.job().succeeded(version.createdMillis(), version.id(), nodes);
+    Job succeeded = action.job().succeeded(version.createdMillis(), version.id(), nodes);
     Job ended = withStoredNotes(succeeded);
     jobs.change(
         live,
@@ -335,19 +336,20 @@ final class JobDriver implements Runnable {
     }
   }
 
-  private static List<String> notes(CatalogAction.Publish duty) {
+  private static List<String> notes(CatalogAction.Publish action) {
     List<String> notes =
         new ArrayList<>(
-            RunNotes.ofTasks(duty.job().spec().program(), duty.pieces(), duty.results()));
-    ReuseCheck.markOf(Stream.concat(duty.pieces().stream(), duty.results().stream()))
+            RunNotes.ofTasks(action.job().spec().program(), action.pieces(), action.results()));
+    ReuseCheck.notReusableNote(Stream.concat(action.pieces().stream(), action.results().stream()))
         .ifPresent(notes::add);
     return notes;
   }
 
   /// Assembles the job's result. On failure, reports the error to the job and returns empty.
-  private Optional<Stored> result(CatalogAction.Publish duty) {
+  private Optional<Stored> result(CatalogAction.Publish action) {
     try {
-      return Optional.of(ResultAssembler.result(duty.job(), live.call.combine(), duty.results()));
+      return Optional.of(
+          ResultAssembler.result(action.job(), live.call.combine(), action.results()));
     } catch (MillraceException e) {
       notPublished(e);
       return Optional.empty();
@@ -362,9 +364,9 @@ final class JobDriver implements Runnable {
   }
 
   /// Handles the catalog's refusal to publish the result.
-  private void refused(MillraceException why) {
+  private void handlePublishRefused(MillraceException why) {
     if (why.code() == ErrorCode.CANCELLED) {
-      adoptEnd();
+      loadEndedJob();
     } else if (live.job.spec().program().isStep()
         ? why.code() == ErrorCode.QUOTA_EXCEEDED
         : why.code() == ErrorCode.PRECONDITION_FAILED
@@ -395,28 +397,29 @@ final class JobDriver implements Runnable {
 
   /// Returns the parts that later jobs can reuse. Only a job whose result is recorded for reuse has
   /// any.
-  private Optional<AnswerParts> kept(CatalogAction.Publish duty) {
-    if (duty.job().provenance().flatMap(Provenance::result).isEmpty()) {
+  private Optional<AnswerParts> reusableParts(CatalogAction.Publish action) {
+    if (action.job().provenance().flatMap(Provenance::result).isEmpty()) {
       return Optional.empty();
     }
     Optional<AnswerParts> parts =
-        ReusedParts.parts(live.admitted.kin(), live.call, live.layout, duty.pieces());
+        ReusedParts.parts(live.admitted.kin(), live.call, live.layout, action.pieces());
     return switch (live.call.combine()) {
-      case Combine.Stages _ -> parts.flatMap(found -> keepApart(duty, found));
+      case Combine.Stages _ -> parts.flatMap(found -> keepApart(action, found));
       case Combine.ConcatenateInOrder _, Combine.Aggregate _, Combine.Files _ -> parts;
     };
   }
 
   /// Stores the first stage's output separately from the result, unless it is too large.
-  private Optional<AnswerParts> keepApart(CatalogAction.Publish duty, AnswerParts parts) {
-    long sizeBytes = duty.pieces().stream().mapToLong(piece -> piece.output().sizeBytes()).sum();
+  private Optional<AnswerParts> keepApart(CatalogAction.Publish action, AnswerParts parts) {
+    long sizeBytes = action.pieces().stream().mapToLong(piece -> piece.output().sizeBytes()).sum();
     // Always keep the output of a job over rows, because a row's size says nothing about its cost.
-    boolean rows = duty.job().spec().program().settings().rows();
-    if (!rows && sizeBytes > live.layout.totalBytes() / KEPT_SHARE) {
+    boolean rows = action.job().spec().program().settings().rows();
+    if (!rows && sizeBytes > live.layout.totalBytes() / KEPT_OUTPUT_DIVISOR) {
       return Optional.empty();
     }
     try {
-      StoredVersion version = catalog.execute(ResultAssembler.keep(duty.job(), duty.pieces()));
+      StoredVersion version =
+          catalog.execute(ResultAssembler.storeFirstStage(action.job(), action.pieces()));
       return Optional.of(
           new AnswerParts(parts.kin(), parts.groups(), Optional.of(ObjectRef.of(version))));
     } catch (MillraceException e) {
@@ -425,15 +428,15 @@ final class JobDriver implements Runnable {
     }
   }
 
-  private static List<NodeId> nodes(CatalogAction.Publish duty) {
-    return Stream.concat(duty.pieces().stream(), duty.results().stream())
+  private static List<NodeId> nodes(CatalogAction.Publish action) {
+    return Stream.concat(action.pieces().stream(), action.results().stream())
         .map(TaskResult::node)
         .distinct()
         .sorted()
         .toList();
   }
 
-  private void adoptEnd() {
+  private void loadEndedJob() {
     try {
       Job ended = catalog.query(new CatalogQuery.GetJob(id));
       jobs.change(live, (run, now) -> run.ended(ended));
@@ -476,11 +479,11 @@ final class JobDriver implements Runnable {
             .formatted(EachNames.listed(labels));
   }
 
-  private void end(CatalogAction.End duty) {
-    boolean keepTasks = duty.keepTasks() || (outputConflict && duty.state() == JobState.FAILED);
+  private void end(CatalogAction.End action) {
+    boolean keepTasks = action.keepTasks() || (outputConflict && action.state() == JobState.FAILED);
     try {
-      String failure = duty.failure();
-      if (duty.state() == JobState.FAILED && live.job.spec().program().settings().each()) {
+      String failure = action.failure();
+      if (action.state() == JobState.FAILED && live.job.spec().program().settings().each()) {
         List<TaskResult> finished = CatalogQuery.GetTasks.all(catalog::query, id).toList();
         if (keepTasks) {
           Optional<String> conflict = storeFinishedOutputs(finished);
@@ -489,23 +492,23 @@ final class JobDriver implements Runnable {
                   ? "; the outputs of any other inputs were stored"
                   : conflict.map(text -> "; " + text).orElse("");
         }
-        failure += sharedTaskNote(duty.failures(), finished);
+        failure += sharedTaskNote(action.failures(), finished);
       }
       Job ended =
           catalog.execute(
               new CatalogCommand.EndJob(
                   id,
-                  duty.state(),
+                  action.state(),
                   failure,
-                  duty.failures(),
+                  action.failures(),
                   keepTasks,
                   jobs.unsaved(live),
-                  duty.error().info()));
+                  action.error().info()));
       LOG.info(
           "event=job-ended job={} state={} reason=\"{}\"",
           ended.id(),
           ended.state(),
-          duty.failure());
+          action.failure());
       jobs.change(live, (run, now) -> run.ended(ended));
     } catch (MillraceException e) {
       LOG.warn("event=job-not-ended job={} reason=\"{}\"", id, e.getMessage());

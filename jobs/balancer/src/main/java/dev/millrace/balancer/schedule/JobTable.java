@@ -74,9 +74,9 @@ final class JobTable {
   private long statusAsked;
 
   /// Whether the next [#place] looks for tasks that need [SpeculativeAttempts].
-  private boolean reviewDue;
+  private boolean speculationCheckDue;
 
-  private boolean inheriting = true;
+  private boolean acceptsInheritedAttempts = true;
   private boolean closed;
 
   /// @param epoch the balancer's epoch, or 0 on a standalone node
@@ -106,10 +106,10 @@ final class JobTable {
   void add(LiveJob live, long now) {
     costs.pace(OwnedProgram.of(live.job.spec()).costName()).ifPresent(live.run::expect);
     if (clustered()) {
-      live.run.follow(FailureRule.inCluster(live.admitted));
+      live.run.setFailureRule(FailureRule.inCluster(live.admitted));
     }
     if (live.job.spec().program().isStep()) {
-      live.run.follow(live.run.rule().forStep());
+      live.run.setFailureRule(live.run.rule().forStep());
     }
     live.verifier = new VolunteerResultVerifier(live.program.options().volunteers(), trust);
     live.cutForSlots = pool.slots(live.program);
@@ -179,7 +179,9 @@ final class JobTable {
     pool.offered(offer);
     for (HeldAttempt attempt : held) {
       InheritedAttempts.Item item = new InheritedAttempts.Item(offer.node(), attempt);
-      if (inheriting && attempt.attempt().epoch() < epoch && !jobs.containsKey(attempt.job())) {
+      if (acceptsInheritedAttempts
+          && attempt.attempt().epoch() < epoch
+          && !jobs.containsKey(attempt.job())) {
         inherited.add(item);
       } else {
         find(attempt.job()).ifPresent(live -> live.missing.clearBlame(live.run, attempt.attempt()));
@@ -202,7 +204,7 @@ final class JobTable {
   }
 
   private void workersChanged(long now) {
-    reviewDue = true;
+    speculationCheckDue = true;
     for (LiveJob live : List.copyOf(jobs.values())) {
       if (pool.slots(live.program) > live.cutForSlots) {
         cutAgain(live);
@@ -228,7 +230,7 @@ final class JobTable {
   /// Called once all resumed jobs have been added. Rejects the attempts that workers hold for any
   /// other job.
   void resumed() {
-    inheriting = false;
+    acceptsInheritedAttempts = false;
     inherited
         .take(item -> !jobs.containsKey(item.held().job()))
         .forEach(item -> directives.accept(item.refusal()));
@@ -291,8 +293,8 @@ final class JobTable {
 
   /// Starts as many attempts as the workers have capacity for.
   void place(long now) {
-    boolean review = reviewDue && pool.size() > 1;
-    reviewDue = false;
+    boolean review = speculationCheckDue && pool.size() > 1;
+    speculationCheckDue = false;
     if (review) {
       startAll(() -> SpeculativeAttempts.forSuspect(attempts.all(), pool), now);
     }
@@ -332,16 +334,16 @@ final class JobTable {
   }
 
   /// Whether it is time to poll the workers and call [#read]. Returning true restarts the interval.
-  boolean asksForStatus(long now) {
+  boolean beginStatusPollIfDue(long now) {
     boolean due = !attempts.all().isEmpty() && now - statusAsked >= STATUS_NANOS;
     statusAsked = due ? now : statusAsked;
-    reviewDue |= due;
+    speculationCheckDue |= due;
     return due;
   }
 
   /// Records how much a worker's running tasks have read.
   void read(NodeId from, List<TaskStatus> statuses, long now) {
-    statuses.forEach(status -> attempts.read(from, status, now));
+    statuses.forEach(status -> attempts.recordProgress(from, status, now));
   }
 
   /// Processes a worker's report.
@@ -357,19 +359,19 @@ final class JobTable {
 
   /// Maintains a job between catalog actions: applies the current volume map, reruns tasks whose
   /// outputs are lost, and does any work that was waiting for a timer or the catalog.
-  void survey(LiveJob live, VolumeLocations locations, long now) {
+  void maintain(LiveJob live, VolumeLocations locations, long now) {
     live.missing.setAsideCrashingTasks(live.run, now);
     if (live.lease.expired(now)) {
       live.run.abandon(live.lease.failure(live.job), now);
     }
-    if (live.verifier.reviewDue()) {
+    if (live.verifier.pollReviewDue()) {
       repeatDistrustedPieces(live, now);
     }
     changed(live, now);
     if (locations.equals(live.locality.locations())) {
       return;
     }
-    live.locality.use(locations);
+    live.locality.updateLocations(locations);
     if (locations.anyLost()) {
       int stage = live.run.stage().stage();
       live.run.repeat(locations::lost);
@@ -479,7 +481,7 @@ final class JobTable {
   PieceSizes sizes(OwnedProgram program) {
     PieceSizes sizes = costs.sizes(program.costName());
     return switch (program.program()) {
-      case Program.Instruction _ -> sizes.anyLeast();
+      case Program.Instruction _ -> sizes.withoutMinimum();
       // Each piece writes a sorted run with most of the keys, and each reducer reads from every
       // run.
       case Program.Executable command when command.settings().byKey() -> sizes.coarser();

@@ -29,7 +29,7 @@ final class LiveAttempt {
   long startedNanos;
 
   /// The number of this try among the task's tries.
-  final int tried;
+  final int tryNumber;
 
   /// Whether workers have already died while running this task, and one more death will make the
   /// task fail. A worker runs only one such attempt at a time, so that a task isn't blamed for
@@ -47,10 +47,10 @@ final class LiveAttempt {
   boolean waitsForRoom;
 
   /// Whether the attempt still counts towards its worker's limit on started tasks.
-  boolean inPlace = true;
+  boolean holdsPlace = true;
 
   /// Whether the task still needs this attempt's result.
-  boolean wanted = true;
+  boolean resultNeeded = true;
 
   /// Whether the attempt was asked to stop.
   boolean cancelled;
@@ -67,10 +67,10 @@ final class LiveAttempt {
 
     this.startedNanos = now;
     this.task = new TaskId(live.run.stage().stage(), piece.task());
-    this.tried = live.run.stage().attempt(piece.task()).number();
+    this.tryNumber = live.run.stage().attempt(piece.task()).number();
     int factor = live.run.stage().attempt(piece.task()).limitFactor();
     this.demand = worker.offer.capacity().shareFor(live.program.options().limits().times(factor));
-    this.expectedToWait = !ResourceRule.hasRoom(live, worker);
+    this.expectedToWait = !ResourceRule.hasFreeResources(live, worker);
     this.onTrial = live.deathsLeft(piece.task()) == 1;
     this.cause =
         switch (choice.cause()) {
@@ -85,13 +85,13 @@ final class LiveAttempt {
   }
 
   boolean computing() {
-    return inPlace && sent();
+    return holdsPlace && sent();
   }
 
   TaskFailure failure(FailureKind kind, ErrorMessage error, String log) {
     return new TaskFailure(
         task,
-        tried,
+        tryNumber,
         worker.node(),
         piece.offset(),
         piece.lengthBytes(),
@@ -117,7 +117,7 @@ final class LiveAttempt {
       return Optional.of("has a state of " + result.state().length() + " bytes");
     }
     if (live.call.combine() instanceof Combine.Files
-        && !OutputFileSet.fits(live.job.id(), result)) {
+        && !OutputFileSet.hasValidFileTable(live.job.id(), result)) {
       return Optional.of("lists files that are not those of its task and its chunks");
     }
     return Optional.empty();

@@ -160,7 +160,7 @@ final class LiveJob {
 
   /// Returns those of the given workers that may run this piece in the current stage. Only jobs
   /// that use volunteers have restrictions.
-  List<WorkerLoad> admitted(Piece piece, List<WorkerLoad> among) {
+  List<WorkerLoad> eligibleWorkers(Piece piece, List<WorkerLoad> among) {
     TaskId task = new TaskId(run.stage().stage(), piece.task());
     return usesVolunteers()
         ? among.stream().filter(worker -> verifier.admits(task, worker.offer)).toList()

@@ -137,7 +137,7 @@ public final class LiveJobs implements AutoCloseable {
       update(jobs -> {
         if (!jobs.closed()) {
           event.accept(jobs, clock.nanoTime());
-          decide(jobs);
+          schedule(jobs);
           jobs.all().forEach(live -> live.changed.signalAll());
         }
       });
@@ -191,7 +191,7 @@ public final class LiveJobs implements AutoCloseable {
   }
 
   /// Starts any tasks for which the workers now have capacity.
-  private void decide(JobTable jobs) {
+  private void schedule(JobTable jobs) {
     jobs.place(clock.nanoTime());
   }
 
@@ -266,7 +266,7 @@ public final class LiveJobs implements AutoCloseable {
         job,
         admitted,
         List.of(),
-        cutter(job.id(), admitted, admitted.layout()).rest(List.of(), List.of()));
+        cutter(job.id(), admitted, admitted.layout()).remainingPieces(List.of(), List.of()));
   }
 
   /// Continues a job that may have run before.
@@ -285,7 +285,7 @@ public final class LiveJobs implements AutoCloseable {
         job,
         admitted,
         done,
-        cutter(job.id(), admitted, admitted.layout()).rest(finished, begun),
+        cutter(job.id(), admitted, admitted.layout()).remainingPieces(finished, begun),
         earlier);
   }
 
@@ -319,12 +319,13 @@ public final class LiveJobs implements AutoCloseable {
         new LiveJob(job, run, admitted, clock.nanoTime(), lock.newCondition(), sizes, later);
     live.ownerSlots = slotLimits.of(job);
     if (epoch > 0) {
-      live.locality.use(volumes.read(live.locality.locate(live.layout, admitted.contents())));
+      live.locality.updateLocations(
+          volumes.read(live.locality.locate(live.layout, admitted.contents())));
     }
     update(jobs -> {
       live.missing = jobs.missing(admitted, earlier);
       jobs.add(live, clock.nanoTime());
-      decide(jobs);
+      schedule(jobs);
     });
     drive(new JobDriver(this, live, catalog));
     return progress(job.id()).orElseThrow();
@@ -351,7 +352,7 @@ public final class LiveJobs implements AutoCloseable {
       Optional<LiveJob> changed = jobs.report(from, report, clock.nanoTime());
       changed.ifPresent(live -> changed(jobs, live));
       if (changed.isEmpty()) {
-        decide(jobs);
+        schedule(jobs);
       }
     });
   }
@@ -371,7 +372,7 @@ public final class LiveJobs implements AutoCloseable {
 
   private void changed(JobTable jobs, LiveJob live) {
     jobs.changed(live, clock.nanoTime());
-    decide(jobs);
+    schedule(jobs);
     live.changed.signalAll();
   }
 
@@ -499,18 +500,18 @@ public final class LiveJobs implements AutoCloseable {
         return Optional.empty();
       }
       long now = clock.nanoTime();
-      if (jobs.asksForStatus(now)) {
+      if (jobs.beginStatusPollIfDue(now)) {
         present.forEach((node, worker) -> jobs.read(node, worker.status(), now));
       }
-      jobs.survey(live, locations, now);
+      jobs.maintain(live, locations, now);
       live.run.tick(now);
-      decide(jobs);
+      schedule(jobs);
       live.changed.signalAll();
       CatalogAction action = jobs.action(live, now);
       boolean note =
           epoch > 0
               && action instanceof CatalogAction.Await
-              && live.run.attempts().asksForSave(now);
+              && live.run.attempts().pollSaveDue(now);
       return Optional.of(note ? new CatalogAction.Note() : action);
     });
   }

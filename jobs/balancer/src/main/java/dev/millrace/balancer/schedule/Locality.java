@@ -27,7 +27,7 @@ final class Locality {
   /// A range of consecutive input bytes that is stored in one volume.
   private record Stretch(long offset, long end, VolumeId volume) {}
 
-  private final NavigableMap<Long, Stretch> stretches = new TreeMap<>();
+  private final NavigableMap<Long, Stretch> volumeRanges = new TreeMap<>();
 
   /// The chunk lengths of each `Stretch`, keyed by its offset.
   private final Map<Long, List<Integer>> chunks = new HashMap<>();
@@ -50,18 +50,18 @@ final class Locality {
         }
       }
     }
-    return stretches.values().stream().map(Stretch::volume).collect(Collectors.toSet());
+    return volumeRanges.values().stream().map(Stretch::volume).collect(Collectors.toSet());
   }
 
   private void add(long offset, Extent extent) {
     if (!extent.chunk().inline()) {
       VolumeId volume = extent.chunk().volume();
-      Map.Entry<Long, Stretch> last = stretches.lastEntry();
+      Map.Entry<Long, Stretch> last = volumeRanges.lastEntry();
       long from =
           last != null && last.getValue().end() == offset && last.getValue().volume().equals(volume)
               ? last.getKey()
               : offset;
-      stretches.put(from, new Stretch(from, offset + extent.lengthBytes(), volume));
+      volumeRanges.put(from, new Stretch(from, offset + extent.lengthBytes(), volume));
       chunks.computeIfAbsent(from, _ -> new ArrayList<>()).add(extent.lengthBytes());
     }
   }
@@ -70,20 +70,20 @@ final class Locality {
     return locations;
   }
 
-  void use(VolumeLocations newer) {
+  void updateLocations(VolumeLocations newer) {
     locations = newer;
     holders.clear();
   }
 
   /// Returns the nodes that store more than half of a piece's bytes.
   Set<NodeId> holders(Piece piece) {
-    return stretches.isEmpty() ? Set.of() : holders.computeIfAbsent(piece, this::find);
+    return volumeRanges.isEmpty() ? Set.of() : holders.computeIfAbsent(piece, this::find);
   }
 
   private Set<NodeId> find(Piece piece) {
-    long from = Objects.requireNonNullElse(stretches.floorKey(piece.offset()), piece.offset());
+    long from = Objects.requireNonNullElse(volumeRanges.floorKey(piece.offset()), piece.offset());
     Map<NodeId, Long> heldBytes = new HashMap<>();
-    for (Stretch stretch : stretches.subMap(from, piece.end()).values()) {
+    for (Stretch stretch : volumeRanges.subMap(from, piece.end()).values()) {
       Optional<StoragePolicy.Erasure> policy = locations.stripes(stretch.volume());
       if (policy.isPresent()) {
         addShards(stretch, policy.get(), piece, heldBytes);

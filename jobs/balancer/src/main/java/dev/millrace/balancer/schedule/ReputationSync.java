@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
 /// reloads the reputations. Thread-safe.
 public final class ReputationSync {
   private static final Logger LOG = LoggerFactory.getLogger(ReputationSync.class);
-  private static final long FRESH_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final long REFRESH_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /// Runs an action under the lock that guards the `VolunteerTrust`.
   interface Guard {
@@ -30,12 +30,12 @@ public final class ReputationSync {
   private final Clock clock;
   private final ReentrantLock exchanging = new ReentrantLock();
   private volatile VolunteerLedger ledger = VolunteerLedger.NONE;
-  private volatile long askedNanos;
+  private volatile long lastRefreshNanos;
 
   ReputationSync(Guard guard, Clock clock) {
     this.guard = guard;
     this.clock = clock;
-    this.askedNanos = clock.nanoTime() - FRESH_NANOS;
+    this.lastRefreshNanos = clock.nanoTime() - REFRESH_INTERVAL_NANOS;
   }
 
   public void use(VolunteerLedger other) {
@@ -48,7 +48,7 @@ public final class ReputationSync {
 
   /// Calls [#refresh] if at least a second has passed since the last one.
   void refreshIfDue() {
-    if (clock.nanoTime() - askedNanos >= FRESH_NANOS) {
+    if (clock.nanoTime() - lastRefreshNanos >= REFRESH_INTERVAL_NANOS) {
       refresh();
     }
   }
@@ -56,7 +56,7 @@ public final class ReputationSync {
   /// Saves the verdicts and reloads the reputations, ignoring catalog errors.
   void refresh() {
     try {
-      exchange();
+      saveAndReload();
     } catch (MillraceException e) {
       LOG.debug("event=reputations-kept reason=\"{}\"", e.getMessage());
     }
@@ -66,14 +66,14 @@ public final class ReputationSync {
   /// based on, so that the next balancer knows about every volunteer that was wrong.
   void saveVerdicts() {
     if (!guard.locked(VolunteerTrust::unsaved).isEmpty()) {
-      exchange();
+      saveAndReload();
     }
   }
 
-  private void exchange() {
+  private void saveAndReload() {
     exchanging.lock();
     try {
-      askedNanos = clock.nanoTime();
+      lastRefreshNanos = clock.nanoTime();
       List<VolunteerVerdict> verdicts = guard.locked(VolunteerTrust::unsaved);
       Map<VolunteerId, VolunteerReputation> stored = ledger.record(verdicts);
       guard.locked(trust -> {

@@ -21,7 +21,8 @@ final class ResourceRule {
     if (!live.runsCommands()) {
       return workers;
     }
-    List<WorkerLoad> ready = workers.stream().filter(worker -> hasRoom(live, worker)).toList();
+    List<WorkerLoad> ready =
+        workers.stream().filter(worker -> hasFreeResources(live, worker)).toList();
     return ready.stream().anyMatch(WorkerLoad::slotFree)
         ? ready
         : workers.stream()
@@ -30,7 +31,7 @@ final class ResourceRule {
   }
 
   /// Whether a task of this job would get its reservation at once.
-  static boolean hasRoom(LiveJob live, WorkerLoad worker) {
+  static boolean hasFreeResources(LiveJob live, WorkerLoad worker) {
     return !live.runsCommands()
         || new ResourceClaim(Long.MAX_VALUE, demand(live), false)
             .grantable(worker.claims(), worker.offer.capacity());
@@ -56,7 +57,8 @@ final class ResourceRule {
   }
 
   private static boolean allAreFull(LiveJob live, List<WorkerLoad> workers) {
-    return !workers.isEmpty() && workers.stream().noneMatch(worker -> hasRoom(live, worker));
+    return !workers.isEmpty()
+        && workers.stream().noneMatch(worker -> hasFreeResources(live, worker));
   }
 
   static Resources demand(LiveJob live) {

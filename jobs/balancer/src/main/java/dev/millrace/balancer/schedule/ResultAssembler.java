@@ -42,7 +42,7 @@ final class ResultAssembler {
   }
 
   /// Returns the command that stores the first stage's output for reuse by later jobs.
-  static CatalogCommand.CommitVersion keep(Job job, List<TaskResult> pieces) {
+  static CatalogCommand.CommitVersion storeFirstStage(Job job, List<TaskResult> pieces) {
     return new CatalogCommand.CommitVersion(
         BucketName.PIECES,
         new ObjectKey(job.id().toString()),
@@ -78,7 +78,7 @@ final class ResultAssembler {
     Manifest manifest = Manifest.concatenation(results.stream().map(TaskResult::output).toList());
     return Stored.plain(
         manifest.sizeBytes(),
-        tag(results),
+        etag(results),
         new Content.Chunked(manifest),
         job.sessionKey(),
         Optional.of(job.id()));
@@ -89,7 +89,7 @@ final class ResultAssembler {
   /// multipart uploads, the tag is opaque and differs whenever the bytes differ, and the `-` shows
   /// that it isn't the MD5 of the content. Two runs that produce the same bytes have different
   /// tags.
-  private static String tag(List<TaskResult> results) {
+  private static String etag(List<TaskResult> results) {
     MessageDigest digest = Digests.md5();
     for (TaskResult result : results) {
       digest.update((result.task() + "\n").getBytes(US_ASCII));

@@ -22,7 +22,7 @@ public final class ResultFinder {
   private static final Duration WAIT = Duration.ofSeconds(1);
 
   /// The maximum number of pieces returned by one call.
-  private static final int PIECES = 64;
+  private static final int MAX_PIECES = 64;
 
   private final LiveJobs jobs;
   private final Catalog catalog;
@@ -46,17 +46,19 @@ public final class ResultFinder {
           case Combine.ConcatenateInOrder _ -> live.usesVolunteers() ? Integer.MAX_VALUE : task;
           case Combine.Aggregate _, Combine.Stages _ ->
               Integer.MAX_VALUE; // can't be streamed, so only wait for the end
-          case Combine.Files _ -> throw files(live.job);
+          case Combine.Files _ -> throw resultIsFilesError(live.job);
         };
     List<Stored> pieces =
-        jobs.awaitRecorded(live, first, PIECES, WAIT).stream().map(live::outputContent).toList();
+        jobs.awaitRecorded(live, first, MAX_PIECES, WAIT).stream()
+            .map(live::outputContent)
+            .toList();
     return jobs.ended(live).map(this::published).orElseGet(() -> new ResultUpdate.Pieces(pieces));
   }
 
   private ResultUpdate published(Job job) {
     requireSuccess(job);
     if (job.files().isPresent()) {
-      throw files(job);
+      throw resultIsFilesError(job);
     }
     ObjectRef ref = new ObjectRef(job.spec().outputBucket(), job.spec().outputKey(), job.output());
     if (catalog.query(new CatalogQuery.GetVersion(ref)) instanceof StoredVersion version) {
@@ -66,7 +68,7 @@ public final class ResultFinder {
   }
 
   /// Returns the error for a result that consists of files, and so can't be read as one stream.
-  private static MillraceException files(Job job) {
+  private static MillraceException resultIsFilesError(Job job) {
     return MillraceException.invalid(
         "result of job %s: it consists of files, not of one stream: read them from mr://%s/%s/ when the job has succeeded"
             .formatted(job.id(), job.spec().outputBucket(), job.spec().outputKey()));

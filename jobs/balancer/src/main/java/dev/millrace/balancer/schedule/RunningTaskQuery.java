@@ -58,7 +58,7 @@ final class RunningTaskQuery {
     return new RunningTask(
         attempt.id,
         attempt.task,
-        attempt.tried,
+        attempt.tryNumber,
         attempt.worker.node(),
         RunningTask.describe(inputs.stream().map(Segment::label).toList()),
         TimeUnit.NANOSECONDS.toMillis(now - attempt.startedNanos),
@@ -70,7 +70,7 @@ final class RunningTaskQuery {
   List<RunningTask> run(LogRequest logs) {
     int tasks =
         targets.values().stream().mapToInt(target -> Math.max(1, target.known().size())).sum();
-    var share =
+    var perTaskLogRequest =
         new LogRequest(
             Math.min(logs.maxBytes(), MAX_LOG_BYTES / Math.max(1, tasks)),
             logs.offsets(),
@@ -79,7 +79,8 @@ final class RunningTaskQuery {
         targets.values().stream()
             .map(target ->
                 CompletableFuture.supplyAsync(
-                    () -> ask(target, share), Thread.ofVirtual().name("running-tasks")::start))
+                    () -> ask(target, perTaskLogRequest),
+                    Thread.ofVirtual().name("running-tasks")::start))
             .toList();
     return responses.stream()
         .flatMap(response -> response.join().stream())

@@ -12,7 +12,7 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /// Looks up the quota on task slots of a job's owner, and caches it for a second. Thread-safe.
 final class SlotQuotaCache {
-  private static final long FRESH_NANOS = 1_000_000_000L;
+  private static final long CACHE_NANOS = 1_000_000_000L;
 
   private record Known(Optional<Integer> slots, long readNanos) {}
 
@@ -33,7 +33,7 @@ final class SlotQuotaCache {
         .map(JobOwner::id)
         .flatMap(account -> {
           Known known = accounts.get(account);
-          if (known == null || clock.nanoTime() - known.readNanos >= FRESH_NANOS) {
+          if (known == null || clock.nanoTime() - known.readNanos >= CACHE_NANOS) {
             known =
                 new Known(
                     read(account, known == null ? Optional.of(1) : known.slots), clock.nanoTime());

@@ -38,8 +38,8 @@ final class SpeculativeAttempts {
   static Optional<TaskPlacement.Choice> forSuspect(
       Collection<LiveAttempt> attempts, WorkerPool pool) {
     List<WorkerLoad> workers =
-        pool.withRoom().stream().filter(worker -> !worker.onlyKeptLeft()).toList();
-    return first(
+        pool.withRoom().stream().filter(worker -> !worker.onlyReservedPlacesLeft()).toList();
+    return firstPlaceable(
         attempts.stream()
             .filter(attempt -> attempt.worker.suspect && responsiveAttempts(attempt) == 0),
         workers,
@@ -51,13 +51,13 @@ final class SpeculativeAttempts {
       Collection<LiveAttempt> attempts, WorkerPool pool, long now) {
     long inFlight =
         attempts.stream()
-            .filter(attempt -> attempt.cause == Cause.STRAGGLER && attempt.wanted)
+            .filter(attempt -> attempt.cause == Cause.STRAGGLER && attempt.resultNeeded)
             .count();
     if (inFlight >= Math.max(1, pool.slots() / SLOTS_PER_STRAGGLER)) {
       return Optional.empty();
     }
     List<WorkerLoad> workers = pool.withRoom().stream().filter(WorkerLoad::slotFree).toList();
-    return first(
+    return firstPlaceable(
         attempts.stream().filter(attempt -> isStraggler(attempt, now)),
         workers,
         pool,
@@ -70,7 +70,7 @@ final class SpeculativeAttempts {
     return elapsed > STRAGGLER_NANOS
         && stage.waitingTasks() == 0
         && attempt.sent()
-        && (attempt.inPlace || attempt.worker.volunteer())
+        && (attempt.holdsPlace || attempt.worker.volunteer())
         && !attempt.worker.suspect
         && responsiveAttempts(attempt) == 1
         && (attempt.waitsForRoom || !attempt.live.job.spec().program().isStep())
@@ -87,10 +87,10 @@ final class SpeculativeAttempts {
         .count();
   }
 
-  private static Optional<TaskPlacement.Choice> first(
-      Stream<LiveAttempt> needy, List<WorkerLoad> workers, WorkerPool pool, Cause cause) {
-    return needy
-        .filter(attempt -> attempt.wanted && !attempt.cancelled)
+  private static Optional<TaskPlacement.Choice> firstPlaceable(
+      Stream<LiveAttempt> candidates, List<WorkerLoad> workers, WorkerPool pool, Cause cause) {
+    return candidates
+        .filter(attempt -> attempt.resultNeeded && !attempt.cancelled)
         .flatMap(attempt ->
             attempt
                 .live

@@ -11,7 +11,7 @@ import dev.millrace.model.TaskLimits;
 final class TaskOutputLimit {
   /// Unless the user set an output limit, a task may write the default limit or this multiple of
   /// its input, whichever is more. Well-compressed text can expand fiftyfold.
-  private static final long USUAL_FACTOR = 100;
+  private static final long MAX_EXPANSION_FACTOR = 100;
 
   private TaskOutputLimit() {}
 
@@ -28,10 +28,14 @@ final class TaskOutputLimit {
 
   private static long ofInstruction(TaskLimits limits, long readBytes) {
     long asked = limits.outputBytes();
-    return asked == TaskLimits.USUAL.outputBytes() ? Math.max(asked, saturated(readBytes)) : asked;
+    return asked == TaskLimits.USUAL.outputBytes()
+        ? Math.max(asked, expandedBytes(readBytes))
+        : asked;
   }
 
-  private static long saturated(long readBytes) {
-    return readBytes > Long.MAX_VALUE / USUAL_FACTOR ? Long.MAX_VALUE : readBytes * USUAL_FACTOR;
+  private static long expandedBytes(long readBytes) {
+    return readBytes > Long.MAX_VALUE / MAX_EXPANSION_FACTOR
+        ? Long.MAX_VALUE
+        : readBytes * MAX_EXPANSION_FACTOR;
   }
 }

@@ -45,7 +45,7 @@ final class TaskPlacement {
   private final LiveJob live;
 
   /// The time since which each worker has found only remote pieces.
-  private final Map<NodeId, Long> passedOverNanos = new HashMap<>();
+  private final Map<NodeId, Long> localityWaitStartNanos = new HashMap<>();
 
   /// When each worker last lost an attempt.
   private final Map<NodeId, Long> lostNanos = new HashMap<>();
@@ -64,7 +64,7 @@ final class TaskPlacement {
     }
     StageRun stage = live.run.stage();
     List<WorkerLoad> capable = pool.capable(live.program);
-    List<WorkerLoad> usual =
+    List<WorkerLoad> firstAttemptWorkers =
         ResourceRule.eligible(live, preferred(capable, RetryHistory.NONE, now));
     // While the job's speed is still being measured, run pieces in order. The input is split again
     // afterwards, which is possible only after the last started piece.
@@ -76,9 +76,9 @@ final class TaskPlacement {
       left -= first ? 1 : 0;
       List<WorkerLoad> possible =
           first && !live.usesVolunteers()
-              ? usual
+              ? firstAttemptWorkers
               : ResourceRule.eligible(
-                  live, forRepeat(piece, live.admitted(piece, capable), pool, now));
+                  live, forRepeat(piece, live.eligibleWorkers(piece, capable), pool, now));
       if (!possible.contains(worker)) {
         continue;
       }
@@ -137,14 +137,14 @@ final class TaskPlacement {
     int deathsLeft = live.deathsLeft(piece.task());
     return deathsLeft > 1
         ? workers
-        : without(workers, pool.here()).stream()
+        : without(workers, pool.balancerNode()).stream()
             .filter(worker -> deathsLeft == 1 && worker.trials == 0)
             .toList();
   }
 
   private boolean hasWaited(WorkerLoad worker, Piece piece, long now) {
     waitNanos = Math.min(LOCAL_WAIT_NANOS, live.run.stage().expectedNanos(piece) / WAITS_PER_PIECE);
-    return now - passedOverNanos.computeIfAbsent(worker.node(), _ -> now) >= waitNanos;
+    return now - localityWaitStartNanos.computeIfAbsent(worker.node(), _ -> now) >= waitNanos;
   }
 
   /// Chooses the worker for an additional attempt of a running task, preferring first a free slot
@@ -161,7 +161,7 @@ final class TaskPlacement {
             .toList();
     return withRoom.stream()
         .filter(workersForRiskyTask(piece, others, pool)::contains)
-        .filter(worker -> ResourceRule.hasRoom(live, worker))
+        .filter(worker -> ResourceRule.hasFreeResources(live, worker))
         .max(
             Comparator.comparing(WorkerLoad::slotFree)
                 .thenComparing(worker -> live.holders(piece).contains(worker.node())));
@@ -169,7 +169,7 @@ final class TaskPlacement {
 
   /// Resets a worker's locality wait after it has started a local piece.
   void foundLocal(NodeId node) {
-    passedOverNanos.remove(node);
+    localityWaitStartNanos.remove(node);
   }
 
   /// Makes the job avoid a worker that has just lost an attempt.
@@ -180,7 +180,7 @@ final class TaskPlacement {
   /// Returns the time until the next worker's locality wait ends, capped at `mostNanos`.
   long nanosToNextLook(long now, long mostNanos) {
     long least = mostNanos;
-    for (long since : passedOverNanos.values()) {
+    for (long since : localityWaitStartNanos.values()) {
       long left = since + waitNanos - now;
       least = left > 0 ? Math.min(least, left) : least;
     }

@@ -32,11 +32,11 @@ import org.slf4j.LoggerFactory;
 /// large the map is. The other rows only guide task placement, and may be stale.
 final class VolumeMapRefresher {
   private static final Logger LOG = LoggerFactory.getLogger(VolumeMapRefresher.class);
-  private static final long FRESH_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final long REFRESH_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final Catalog catalog;
   private final Clock clock;
-  private final AtomicLong askedNanos;
+  private final AtomicLong lastRefreshNanos;
   private final Supplier<Set<VolumeId>> outputs;
   private final ReentrantLock reading = new ReentrantLock();
   private volatile VolumeLocations locations = VolumeLocations.NONE;
@@ -52,7 +52,7 @@ final class VolumeMapRefresher {
     this.outputs = outputs;
     this.catalog = catalog;
     this.clock = clock;
-    this.askedNanos = new AtomicLong(clock.nanoTime() - FRESH_NANOS);
+    this.lastRefreshNanos = new AtomicLong(clock.nanoTime() - REFRESH_INTERVAL_NANOS);
   }
 
   /// Returns the volume map, or the previous one if the catalog doesn't respond.
@@ -60,14 +60,14 @@ final class VolumeMapRefresher {
   /// @param needed volumes that force a refresh if the map lacks them, even if it is recent
   VolumeLocations read(Collection<VolumeId> needed) {
     long now = clock.nanoTime();
-    long asked = askedNanos.get();
-    if ((now - asked >= FRESH_NANOS && askedNanos.compareAndSet(asked, now))
+    long asked = lastRefreshNanos.get();
+    if ((now - asked >= REFRESH_INTERVAL_NANOS && lastRefreshNanos.compareAndSet(asked, now))
         || !locations.knows(needed)) {
-      NavigableSet<VolumeId> wanted = new TreeSet<>(outputs.get());
-      wanted.addAll(needed);
+      NavigableSet<VolumeId> unreadVolumes = new TreeSet<>(outputs.get());
+      unreadVolumes.addAll(needed);
       reading.lock();
       try {
-        refresh(wanted);
+        refresh(unreadVolumes);
       } catch (MillraceException e) {
         LOG.debug("event=volume-map-kept reason=\"{}\"", e.getMessage());
       } finally {
@@ -78,31 +78,32 @@ final class VolumeMapRefresher {
   }
 
   @GuardedBy("reading")
-  private void refresh(NavigableSet<VolumeId> wanted) {
+  private void refresh(NavigableSet<VolumeId> unreadVolumes) {
     Map<VolumeId, Volume> read = new HashMap<>();
-    Page<Volume> turn = readPage(cursor, read, wanted);
-    boolean atEnd = turn.last();
-    while (!wanted.isEmpty()) {
-      long before = wanted.removeFirst().value() - 1;
-      readPage(before == 0 ? Optional.empty() : Optional.of(new VolumeId(before)), read, wanted);
+    Page<Volume> rotatingPage = readPage(cursor, read, unreadVolumes);
+    boolean atEnd = rotatingPage.last();
+    while (!unreadVolumes.isEmpty()) {
+      long before = unreadVolumes.removeFirst().value() - 1;
+      readPage(
+          before == 0 ? Optional.empty() : Optional.of(new VolumeId(before)), read, unreadVolumes);
     }
     for (Optional<VolumeId> after = newest; !atEnd; ) {
-      Page<Volume> page = readPage(after, read, wanted);
+      Page<Volume> page = readPage(after, read, unreadVolumes);
       atEnd = page.last();
       after = next(page);
     }
-    cursor = next(turn);
+    cursor = next(rotatingPage);
     newest = Stream.concat(newest.stream(), read.keySet().stream()).max(Comparator.naturalOrder());
     locations = locations.with(read.values());
   }
 
-  /// Adds a page to `read`, and takes its volumes out of `wanted`.
+  /// Adds a page to `read`, and takes its volumes out of `unreadVolumes`.
   private Page<Volume> readPage(
-      Optional<VolumeId> after, Map<VolumeId, Volume> read, Set<VolumeId> wanted) {
+      Optional<VolumeId> after, Map<VolumeId, Volume> read, Set<VolumeId> unreadVolumes) {
     Page<Volume> page = catalog.query(new CatalogQuery.ListVolumes(after));
     for (Volume row : page.entries()) {
       read.put(row.id(), row);
-      wanted.remove(row.id());
+      unreadVolumes.remove(row.id());
     }
     return page;
   }

@@ -34,7 +34,7 @@ final class VolunteerResultVerifier {
   private final VolunteerUse use;
   private final VolunteerTrust trust;
   private final Map<Integer, Set<Vote>> votes = new HashMap<>();
-  private final Set<Integer> ownOnly = new HashSet<>();
+  private final Set<Integer> withheldFromVolunteers = new HashSet<>();
   private long seenRevision = -1;
 
   VolunteerResultVerifier(VolunteerUse use, VolunteerTrust trust) {
@@ -49,7 +49,7 @@ final class VolunteerResultVerifier {
     }
     VolunteerId volunteer = worker.volunteer().get();
     return task.stage() == 0
-        && !ownOnly.contains(task.task())
+        && !withheldFromVolunteers.contains(task.task())
         && trust.accepts(volunteer)
         && votesOn(task.task()).stream()
             .allMatch(vote -> trust.trusts(volunteer) && !vote.volunteer.equals(volunteer));
@@ -61,7 +61,7 @@ final class VolunteerResultVerifier {
 
   /// Reserves a piece for the cluster's own workers, so that no volunteer gets it.
   void withhold(int task) {
-    ownOnly.add(task);
+    withheldFromVolunteers.add(task);
   }
 
   /// Returns the result to accept, with its evidence, or empty if the piece must be computed again.
@@ -73,7 +73,7 @@ final class VolunteerResultVerifier {
               .filter(vote -> digest.equals(Optional.of(vote.digest)))
               .findFirst()
               .map(vote -> new Evidence(vote.digest, Optional.of(vote.volunteer), false));
-      digest.ifPresent(truth -> settle(result.task(), truth));
+      digest.ifPresent(correctDigest -> recordVerdicts(result.task(), correctDigest));
       return Optional.of(confirmed.map(result::with).orElse(result));
     }
     VolunteerId volunteer = worker.volunteer().get();
@@ -81,21 +81,21 @@ final class VolunteerResultVerifier {
       withhold(result.task());
       return Optional.empty();
     }
-    return count(result.task(), new Vote(volunteer, digest.get())).map(result::with);
+    return addVote(result.task(), new Vote(volunteer, digest.get())).map(result::with);
   }
 
-  private Optional<Evidence> count(int task, Vote vote) {
+  private Optional<Evidence> addVote(int task, Vote vote) {
     List<Vote> earlier = List.copyOf(votesOn(task));
     if (earlier.isEmpty()
         && use == VolunteerUse.SAMPLE
         && trust.trusts(vote.volunteer)
         && !trust.drawsCheck()) {
-      trust.note(vote.volunteer, Kind.UNCHECKED);
+      trust.addVerdict(vote.volunteer, Kind.UNCHECKED);
       return Optional.of(new Evidence(vote.digest, Optional.of(vote.volunteer), true));
     }
     votes.computeIfAbsent(task, _ -> new LinkedHashSet<>()).add(vote);
     if (earlier.size() == 1 && confirm(earlier.getFirst(), vote)) {
-      settle(task, vote.digest);
+      recordVerdicts(task, vote.digest);
       return Optional.of(new Evidence(vote.digest, Optional.of(vote.volunteer), false));
     }
     if (!earlier.isEmpty()) {
@@ -111,16 +111,17 @@ final class VolunteerResultVerifier {
         && (trust.trusts(first.volunteer) || trust.trusts(second.volunteer));
   }
 
-  private void settle(int task, Sha256 truth) {
+  private void recordVerdicts(int task, Sha256 correctDigest) {
     for (Vote vote : votesOn(task)) {
-      trust.note(vote.volunteer, vote.digest.equals(truth) ? Kind.AGREED : Kind.WRONG);
+      trust.addVerdict(
+          vote.volunteer, vote.digest.equals(correctDigest) ? Kind.AGREED : Kind.WRONG);
     }
     votes.remove(task);
   }
 
   /// Whether trust in a volunteer may have changed since the previous call, so that the job's
   /// results must be reviewed.
-  boolean reviewDue() {
+  boolean pollReviewDue() {
     boolean due = use.wanted() && seenRevision != trust.revision();
     seenRevision = trust.revision();
     return due;

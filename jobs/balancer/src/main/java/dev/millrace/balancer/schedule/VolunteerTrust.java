@@ -16,7 +16,7 @@ import java.util.random.RandomGenerator;
 /// that aren't saved yet. An unknown volunteer gets no tasks. Not thread-safe.
 final class VolunteerTrust {
   /// One in this many pieces of a trusted volunteer is checked.
-  static final int SAMPLE = 10;
+  static final int CHECK_ONE_IN = 10;
 
   private final RandomGenerator random;
   private final Map<VolunteerId, VolunteerReputation> reputations = new HashMap<>();
@@ -50,10 +50,10 @@ final class VolunteerTrust {
 
   /// Decides at random whether a trusted volunteer's piece is checked.
   boolean drawsCheck() {
-    return Math.floorMod(random.nextLong(), SAMPLE) == 0;
+    return Math.floorMod(random.nextLong(), CHECK_ONE_IN) == 0;
   }
 
-  void note(VolunteerId volunteer, VolunteerVerdict.Kind kind) {
+  void addVerdict(VolunteerId volunteer, VolunteerVerdict.Kind kind) {
     unsaved.add(new VolunteerVerdict(volunteer, kind));
     apply(unsaved.getLast());
     revision += kind == VolunteerVerdict.Kind.WRONG ? 1 : 0;

@@ -58,7 +58,7 @@ final class WorkerLoad {
 
   /// Whether the only places left, if any, are those that [FairShare] reserves for small, recently
   /// started jobs.
-  boolean onlyKeptLeft() {
+  boolean onlyReservedPlacesLeft() {
     return !slotFree() && takenPlaces >= offer.maxStartedTasks() - offer.slots();
   }
 

@@ -40,7 +40,7 @@ final class WorkerPool {
     this.here = here.map(Set::of).orElse(Set.of());
   }
 
-  Set<NodeId> here() {
+  Set<NodeId> balancerNode() {
     return here;
   }
 
@@ -102,10 +102,10 @@ final class WorkerPool {
                 .formatted(able.size(), all, ProgramVersions.nodes(able)));
   }
 
-  private List<WorkerLoad> usable(Predicate<WorkerLoad> wanted) {
+  private List<WorkerLoad> usable(Predicate<WorkerLoad> filter) {
     List<WorkerLoad> found = new ArrayList<>();
     for (WorkerLoad worker : workers.values()) {
-      if (worker.usable() && wanted.test(worker)) {
+      if (worker.usable() && filter.test(worker)) {
         found.add(worker);
       }
     }

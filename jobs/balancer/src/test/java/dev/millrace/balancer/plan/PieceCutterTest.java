@@ -129,7 +129,7 @@ final class PieceCutterTest {
       }
       List<Piece> rest =
           cutter(layout, split, random.nextInt(1, 17), upTo(1L << random.nextInt(20, 27)))
-              .rest(done);
+              .remainingPieces(done);
       List<Piece> all = new ArrayList<>(done);
       all.addAll(rest);
       all.sort(Comparator.comparingInt(Piece::task));
@@ -147,10 +147,10 @@ final class PieceCutterTest {
   void nothingIsLeftWhenAllIsFinished() {
     InputLayout layout = layout(5L, 0L, 70 * ByteUnits.MIB);
     PieceCutter cutter = cutter(layout, BYTES, 2, upTo(PieceCutter.MAX_BYTES));
-    assertThat(cutter.rest(cutter.cut())).isEmpty();
+    assertThat(cutter.remainingPieces(cutter.cut())).isEmpty();
     PieceCutter empty = cutter(layout(0L, 0L), BYTES, 2, upTo(PieceCutter.MAX_BYTES));
     assertThat(empty.cut()).containsExactly(new Piece(0, 0, 0));
-    assertThat(empty.rest(empty.cut())).isEmpty();
+    assertThat(empty.remainingPieces(empty.cut())).isEmpty();
   }
 
   @Test
@@ -272,7 +272,8 @@ final class PieceCutterTest {
     Piece beyondTheEnd = new Piece(5, 90, 11);
 
     assertThat(
-            cutter.rest(List.of(done), List.of(done, kept, overlapping, leavingAGap, beyondTheEnd)))
+            cutter.remainingPieces(
+                List.of(done), List.of(done, kept, overlapping, leavingAGap, beyondTheEnd)))
         .containsExactly(new Piece(0, 0, 10), new Piece(2, 20, 10), kept, new Piece(4, 40, 60));
   }
 
@@ -281,7 +282,8 @@ final class PieceCutterTest {
     PieceCutter cutter = cutter(layout(ByteUnits.GIB), BYTES, 2, upTo(ByteUnits.GIB));
     int task = PieceCutter.MAX_TASKS_AHEAD + 1;
 
-    assertThat(cutter.rest(List.of(), List.of(new Piece(task, task, 1)))).isEqualTo(cutter.cut());
+    assertThat(cutter.remainingPieces(List.of(), List.of(new Piece(task, task, 1))))
+        .isEqualTo(cutter.cut());
   }
 
   @Test
@@ -289,7 +291,9 @@ final class PieceCutterTest {
     PieceCutter cutter = cutter(layout(10L, 0L, 10L, 10L), new Split.WholeFile(), 2, upTo(100));
     Piece kept = new Piece(2, 20, 10);
 
-    assertThat(cutter.rest(List.of(), List.of(new Piece(3, 20, 10), new Piece(0, 0, 5), kept)))
+    assertThat(
+            cutter.remainingPieces(
+                List.of(), List.of(new Piece(3, 20, 10), new Piece(0, 0, 5), kept)))
         .containsExactly(new Piece(0, 0, 10), new Piece(1, 10, 10), kept);
   }
 

@@ -168,13 +168,13 @@ final class AttemptLogTest {
 
   @Test
   void onlyAChangeThatNoCommandTookAlongAsksForOne() {
-    assertThat(log.asksForSave(5 * SECOND)).isFalse();
+    assertThat(log.pollSaveDue(5 * SECOND)).isFalse();
     start(0, NEAR, Cause.FIRST);
-    assertThat(log.asksForSave(6 * SECOND - 1)).isFalse();
-    assertThat(log.asksForSave(6 * SECOND)).isTrue();
-    assertThat(log.asksForSave(6 * SECOND)).isFalse();
+    assertThat(log.pollSaveDue(6 * SECOND - 1)).isFalse();
+    assertThat(log.pollSaveDue(6 * SECOND)).isTrue();
+    assertThat(log.pollSaveDue(6 * SECOND)).isFalse();
     log.saved(log.unsaved(), 6 * SECOND);
-    assertThat(log.asksForSave(9 * SECOND)).isFalse();
+    assertThat(log.pollSaveDue(9 * SECOND)).isFalse();
   }
 
   @Test

@@ -31,7 +31,7 @@ final class BadFileTablesTest {
   /// For a result with one chunk of 10 bytes.
   private static boolean fits(Bytes table) {
     Manifest output = TestValues.manifest(List.of(new Extent(new ChunkId(1, 1), 10)));
-    return OutputFileSet.fits(
+    return OutputFileSet.hasValidFileTable(
         JOB,
         new TaskResult(
             new TaskId(0, TASK),

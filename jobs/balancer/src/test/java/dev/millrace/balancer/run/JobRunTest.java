@@ -440,18 +440,19 @@ final class JobRunTest {
     JobRun run =
         new JobRun(job(JobState.ACCEPTED), new Combine.ConcatenateInOrder(), pieces, List.of(), 0);
     long now = 5;
-    for (int i = 0; i < UnrecordedResults.TASKS; i++) {
+    for (int i = 0; i < UnrecordedResults.MAX_BATCH_TASKS; i++) {
       assertThat(run.action(now)).isEqualTo(new CatalogAction.Await());
       run.started(i, now);
       run.finished(result(pieces.get(i)), now);
     }
     assertThat(run.action(now)).isEqualTo(new CatalogAction.Save(run.batch()));
-    assertThat(run.batch()).hasSize(UnrecordedResults.TASKS);
-    run.recorded(UnrecordedResults.TASKS, now);
+    assertThat(run.batch()).hasSize(UnrecordedResults.MAX_BATCH_TASKS);
+    run.recorded(UnrecordedResults.MAX_BATCH_TASKS, now);
     run.started(100, now);
     run.finished(result(pieces.get(100)), now);
-    assertThat(run.action(now + UnrecordedResults.NANOS - 1)).isEqualTo(new CatalogAction.Await());
-    assertThat(run.action(now + UnrecordedResults.NANOS))
+    assertThat(run.action(now + UnrecordedResults.MAX_WAIT_NANOS - 1))
+        .isEqualTo(new CatalogAction.Await());
+    assertThat(run.action(now + UnrecordedResults.MAX_WAIT_NANOS))
         .isEqualTo(new CatalogAction.Save(run.batch()));
   }
 
@@ -476,7 +477,7 @@ final class JobRunTest {
     JobRun run =
         new JobRun(job(JobState.ACCEPTED), new Combine.ConcatenateInOrder(), pieces, List.of(), 0);
     long now = 0;
-    for (int tries = 1; tries <= FailureRule.TRIES; tries++) {
+    for (int tries = 1; tries <= FailureRule.MAX_LOST_TRIES; tries++) {
       run.started(0, now);
       fail(run, pieces.getFirst(), ErrorCode.TIMEOUT, "slow", now);
       assertThat(run.next(now)).isEmpty();
@@ -568,7 +569,7 @@ final class JobRunTest {
         new JobRun(job(JobState.ACCEPTED), new Combine.ConcatenateInOrder(), pieces, List.of(), 0);
     run.started(0, 0);
     fail(run, pieces.getFirst(), ErrorCode.LIMIT_HIT, "memory", 0);
-    assertThat(run.stage().attempt(0)).isEqualTo(new Try(2, FailureRule.MORE_LIMITS));
+    assertThat(run.stage().attempt(0)).isEqualTo(new Try(2, FailureRule.RETRY_LIMIT_FACTOR));
     run.started(0, 0);
     run.finished(result(pieces.getFirst()), 0);
     assertThat(run.action(0)).isInstanceOf(CatalogAction.Publish.class);

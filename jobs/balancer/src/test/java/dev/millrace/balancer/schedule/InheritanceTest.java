@@ -30,7 +30,7 @@ final class InheritanceTest {
     SimulatedJob job = cluster.submit(BUILT_IN, 1024);
     cluster.runUntil(() -> !kept().isEmpty());
     List<TaskResult> first = kept();
-    cluster.run(UnrecordedResults.NANOS - STEP);
+    cluster.run(UnrecordedResults.MAX_WAIT_NANOS - STEP);
     assertThat(kept()).containsAll(first);
     cluster.run(STEP);
 

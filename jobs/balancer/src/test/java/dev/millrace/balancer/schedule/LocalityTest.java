@@ -45,7 +45,7 @@ final class LocalityTest {
     locality.locate(
         new InputLayout(List.of(stored.sizeBytes()), List.of("input"), 1),
         new InputContents(Stream.of(stored)));
-    locality.use(
+    locality.updateLocations(
         VolumeLocations.NONE.with(
             List.of(
                 new Volume(

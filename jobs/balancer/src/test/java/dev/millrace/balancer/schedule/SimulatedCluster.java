@@ -282,11 +282,11 @@ final class SimulatedCluster {
   private void step() {
     now += STEP;
     lastRead = now % SECOND == 0 ? locations() : lastRead;
-    table.asksForStatus(now);
+    table.beginStatusPollIfDue(now);
     table.place(now);
     for (SimulatedJob job : jobs) {
       if (!job.ended()) {
-        table.survey(job.live, lastRead, now);
+        table.maintain(job.live, lastRead, now);
         job.perform(table.action(job.live, now), this::locations, now);
         table.changed(job.live, now);
       }

@@ -60,7 +60,7 @@ final class SimulatedJob {
     List<Piece> rest =
         table
             .cutter(job.id(), admitted, admitted.layout())
-            .rest(finished, table.inherited(job.id(), missing));
+            .remainingPieces(finished, table.inherited(job.id(), missing));
     JobRun run = new JobRun(job, admitted.call().combine(), rest, done, 0);
     LiveJob begun =
         new LiveJob(
@@ -74,7 +74,7 @@ final class SimulatedJob {
     run.attempts().begin(earlier, List.copyOf(recorded.values()), 0, 0);
     begun.missing = missing;
     begun.locality.locate(admitted.layout(), admitted.contents());
-    begun.locality.use(cluster.locations());
+    begun.locality.updateLocations(cluster.locations());
     table.add(begun, cluster.now);
     return begun;
   }

@@ -159,7 +159,7 @@ final class VolunteerChecksTest {
     cluster.workers.forEach(worker -> worker.writes = false);
     SimulatedJob job = submit(COUNT, VolunteerUse.SAMPLE);
     cluster.runUntil(job.live.run::reducing);
-    cluster.trust.note(token(1), VolunteerVerdict.Kind.WRONG);
+    cluster.trust.addVerdict(token(1), VolunteerVerdict.Kind.WRONG);
     assertThat(finishRight(job)).isEqualTo(VolunteerWork.NONE);
     assertThat(cluster.worker(0).begun.getLast().reduction().orElseThrow().results())
         .isEqualTo(job.pieces);

@@ -11,9 +11,9 @@ import java.util.List;
 /// preserving their names, modification times and permissions.
 public final class ArchiveInstruction implements Instruction {
   private static final int ZIP_DEFAULT = 6;
-  private static final int ZIP_MOST = 9;
+  private static final int ZIP_MAX_LEVEL = 9;
   private static final int ZSTD_DEFAULT = 3;
-  private static final int ZSTD_MOST = 19;
+  private static final int ZSTD_MAX_LEVEL = 19;
 
   private static final InstructionInfo INFO =
       new InstructionInfo(
@@ -25,7 +25,7 @@ public final class ArchiveInstruction implements Instruction {
           Option.number(
               "level",
               1,
-              ZSTD_MOST,
+              ZSTD_MAX_LEVEL,
               "A higher level is slower and gives a smaller file: 1 to 9 for zip (default: 6), 1 to 19 for tar.zst (default: 3)"));
 
   @Override
@@ -39,7 +39,7 @@ public final class ArchiveInstruction implements Instruction {
       return new TarCall(options.has("level") ? options.number("level") : ZSTD_DEFAULT);
     }
     int level = options.has("level") ? options.number("level") : ZIP_DEFAULT;
-    if (level > ZIP_MOST) {
+    if (level > ZIP_MAX_LEVEL) {
       throw INFO.invalid(
           "--level " + level, "zip has levels 1 to 9 only; lower it or add --format tar.zst");
     }

@@ -19,7 +19,7 @@ record Member(String name, int mode, long modifiedSeconds, long sizeBytes) {
 
   /// The maximum length of a link target. No system can create a link to a longer path, so such a
   /// link is archived as a regular file.
-  private static final int LINK_BYTES = 4096;
+  private static final int MAX_LINK_BYTES = 4096;
 
   /// Returns the archive member for the input that contains the segment.
   static Member of(PieceInput input, Segment segment) {
@@ -31,7 +31,7 @@ record Member(String name, int mode, long modifiedSeconds, long sizeBytes) {
       return new Member(name, FOLDER | 0755, seconds, 0);
     }
     int mode =
-        file.link() && sizeBytes <= LINK_BYTES ? LINK | 0777 : FILE | file.mode().orElse(0644);
+        file.link() && sizeBytes <= MAX_LINK_BYTES ? LINK | 0777 : FILE | file.mode().orElse(0644);
     return new Member(name.endsWith("/") ? name + "_" : name, mode, seconds, sizeBytes);
   }
 

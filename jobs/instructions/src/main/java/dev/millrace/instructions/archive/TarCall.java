@@ -38,7 +38,7 @@ record TarCall(int level) implements Call {
   }
 
   @Override
-  public boolean archives() {
+  public boolean createsArchive() {
     return true;
   }
 

@@ -36,7 +36,7 @@ record ZipCall(int level) implements Call {
   }
 
   @Override
-  public boolean archives() {
+  public boolean createsArchive() {
     return true;
   }
 

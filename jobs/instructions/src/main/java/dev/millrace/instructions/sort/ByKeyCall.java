@@ -113,14 +113,15 @@ record ByKeyCall(SortCall sort, String chosenSeparator, KeySorter.Reducer reduce
         return merge.run(task, input, output, context);
       }
       if (merge.groups().getFirst().runs().isEmpty()) {
-        reducer.reduce(range(task), _ -> {}, output, context);
+        reducer.reduce(describeKeyRange(task), _ -> {}, output, context);
       } else {
-        merge.read(task, input, context, lines -> reduce(range(task), lines, output, context));
+        merge.read(
+            task, input, context, lines -> reduce(describeKeyRange(task), lines, output, context));
       }
       return Bytes.EMPTY;
     }
 
-    private String range(int task) {
+    private String describeKeyRange(int task) {
       List<LinePrefix> splitters = merge.groups().getFirst().splitters();
       var bounds = new StringJoiner(" and ", "keys ", "").setEmptyValue("all keys");
       if (task > 0) {

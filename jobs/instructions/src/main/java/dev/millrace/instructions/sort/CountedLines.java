@@ -28,17 +28,17 @@ final class CountedLines implements LineSink {
   static final LineOrder ORDER = order(COUNT_BYTES);
 
   private static final int DIGIT_BITS = 7;
-  private static final int MARK = 1 << DIGIT_BITS;
+  private static final int HIGH_BIT = 1 << DIGIT_BITS;
 
   /// The maximum total size of the repeated lines that one counted line represents. This also
   /// bounds the repeat count.
-  private static final int MAX_REPEATED_BYTES = MARK * MARK - 1;
+  private static final int MAX_REPEATED_BYTES = HIGH_BIT * HIGH_BIT - 1;
 
   private final RunWriter writer;
   private final SeparatorSurvey survey;
 
   /// The most recent line, preceded by space for its repeat count.
-  private byte[] held = new byte[COUNT_BYTES];
+  private byte[] pendingLine = new byte[COUNT_BYTES];
 
   private int length;
   private int count;
@@ -58,23 +58,23 @@ final class CountedLines implements LineSink {
   @Override
   public void line(byte[] bytes, int start, int end) throws IOException {
     if ((count + 1) * length > MAX_REPEATED_BYTES
-        || !Arrays.equals(bytes, start, end, held, COUNT_BYTES, COUNT_BYTES + length)) {
+        || !Arrays.equals(bytes, start, end, pendingLine, COUNT_BYTES, COUNT_BYTES + length)) {
       flush();
       length = end - start;
-      if (held.length < COUNT_BYTES + length + LineEnds.SPARE_BYTES) {
-        held = new byte[COUNT_BYTES + length + LineEnds.SPARE_BYTES];
+      if (pendingLine.length < COUNT_BYTES + length + LineEnds.SPARE_BYTES) {
+        pendingLine = new byte[COUNT_BYTES + length + LineEnds.SPARE_BYTES];
       }
-      System.arraycopy(bytes, start, held, COUNT_BYTES, length);
+      System.arraycopy(bytes, start, pendingLine, COUNT_BYTES, length);
     }
     count++;
   }
 
   private void flush() throws IOException {
     if (count > 0) {
-      held[0] = (byte) (MARK | (count >> DIGIT_BITS));
-      held[1] = (byte) (MARK | count);
-      writer.line(held, 0, COUNT_BYTES + length);
-      survey.add(held, COUNT_BYTES, count);
+      pendingLine[0] = (byte) (HIGH_BIT | (count >> DIGIT_BITS));
+      pendingLine[1] = (byte) (HIGH_BIT | count);
+      writer.line(pendingLine, 0, COUNT_BYTES + length);
+      survey.add(pendingLine, COUNT_BYTES, count);
       count = 0;
     }
   }
@@ -82,12 +82,12 @@ final class CountedLines implements LineSink {
   /// Ends the run, as [RunWriter#finish] does.
   Optional<SortedPart> finish() throws IOException {
     flush();
-    return writer.finish(SortedPart.ALONE, held, 0);
+    return writer.finish(SortedPart.ALONE, pendingLine, 0);
   }
 
   /// Returns the repeat count of the counted line at `start`.
   static int count(byte[] bytes, int start) {
-    return ((bytes[start] & (MARK - 1)) << DIGIT_BITS) | (bytes[start + 1] & (MARK - 1));
+    return ((bytes[start] & (HIGH_BIT - 1)) << DIGIT_BITS) | (bytes[start + 1] & (HIGH_BIT - 1));
   }
 
   /// The size of the lines that a counted line stands for.

@@ -25,13 +25,13 @@ final class Entries {
   private final byte[] memory;
 
   /// The index of entry 0 in the array.
-  private final int last;
+  private final int firstEntryOffset;
 
   private int count;
 
   Entries(byte[] memory) {
     this.memory = memory;
-    this.last = memory.length - LineEnds.SPARE_BYTES - BYTES;
+    this.firstEntryOffset = memory.length - LineEnds.SPARE_BYTES - BYTES;
   }
 
   byte[] memory() {
@@ -47,8 +47,8 @@ final class Entries {
   }
 
   /// Returns how many bytes would remain for lines if one more entry were added.
-  int roomWithOneMore() {
-    return last - count * BYTES;
+  int lineCapacityWithOneMoreEntry() {
+    return firstEntryOffset - count * BYTES;
   }
 
   void add(long word, int start) {
@@ -56,26 +56,26 @@ final class Entries {
     set(count - 1, word, start);
   }
 
-  private int place(int index) {
-    return last - index * BYTES;
+  private int offsetOf(int index) {
+    return firstEntryOffset - index * BYTES;
   }
 
   long word(int index) {
-    return (long) LONGS.get(memory, place(index));
+    return (long) LONGS.get(memory, offsetOf(index));
   }
 
   int start(int index) {
-    return (int) INTS.get(memory, place(index) + Long.BYTES);
+    return (int) INTS.get(memory, offsetOf(index) + Long.BYTES);
   }
 
   void set(int index, long word, int start) {
-    int place = place(index);
+    int place = offsetOf(index);
     LONGS.set(memory, place, word);
     INTS.set(memory, place + Long.BYTES, start);
   }
 
   void setWord(int index, long word) {
-    LONGS.set(memory, place(index), word);
+    LONGS.set(memory, offsetOf(index), word);
   }
 
   void swap(int one, int other) {

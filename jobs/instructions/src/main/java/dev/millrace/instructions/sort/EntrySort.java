@@ -66,11 +66,11 @@ final class EntrySort {
       if (count <= SMALL_GROUP) {
         sortByInsertion(group.from, group.to);
         sortEqual(group);
-      } else if (count >= LARGE_GROUP || group.parts == 0) {
+      } else if (count >= LARGE_GROUP || group.partitionsLeft == 0) {
         context.check();
         distribute(group);
       } else {
-        part(group);
+        partition(group);
       }
     }
   }
@@ -84,7 +84,7 @@ final class EntrySort {
 
     /// The number of quicksort partitioning steps left before falling back to radix sort. It starts
     /// at twice the logarithm of the group's size.
-    private int parts;
+    private int partitionsLeft;
 
     Group(int from, int to, int position) {
       set(from, to, position);
@@ -94,10 +94,10 @@ final class EntrySort {
       this.from = from;
       this.to = to;
       this.position = position;
-      this.parts = 2 * (Integer.SIZE - Integer.numberOfLeadingZeros(to - from));
+      this.partitionsLeft = 2 * (Integer.SIZE - Integer.numberOfLeadingZeros(to - from));
     }
 
-    void become(int newFrom, int newTo) {
+    void narrowTo(int newFrom, int newTo) {
       from = newFrom;
       to = newTo;
     }
@@ -130,7 +130,7 @@ final class EntrySort {
         to++;
       }
       if (to - from == group.to - group.from) {
-        deepen(group);
+        advanceToNextWord(group);
         return;
       }
       if (to - from > 1) {
@@ -149,7 +149,7 @@ final class EntrySort {
   }
 
   /// Continues with the next word of a group whose words are all equal.
-  private void deepen(Group group) {
+  private void advanceToNextWord(Group group) {
     int next = nextPosition(group.from, group.to, group.position);
     if (next == LineOrder.END) {
       group.end();
@@ -250,8 +250,8 @@ final class EntrySort {
   }
 
   /// Partitions a group three ways around a pivot word.
-  private void part(Group group) {
-    group.parts--;
+  private void partition(Group group) {
+    group.partitionsLeft--;
     long pivot = pivot(group.from, group.to);
     int less = group.from; // the end of the entries below the pivot
     int greater = group.to; // the start of the entries above the pivot
@@ -271,8 +271,8 @@ final class EntrySort {
     if (largest == greater - less) {
       sort(from, less, group.position);
       sort(greater, to, group.position);
-      group.become(less, greater);
-      deepen(group);
+      group.narrowTo(less, greater);
+      advanceToNextWord(group);
       return;
     }
     if (greater - less > 1) {
@@ -280,10 +280,10 @@ final class EntrySort {
     }
     if (largest == less - from) {
       sort(greater, to, group.position);
-      group.become(from, less);
+      group.narrowTo(from, less);
     } else {
       sort(from, less, group.position);
-      group.become(greater, to);
+      group.narrowTo(greater, to);
     }
   }
 
@@ -313,7 +313,7 @@ final class EntrySort {
       differing |= entries.word(i) ^ first;
     }
     if (differing == 0) {
-      deepen(group);
+      advanceToNextWord(group);
       return;
     }
     int highestBit = Long.SIZE - 1 - Long.numberOfLeadingZeros(differing);

@@ -7,7 +7,7 @@ package dev.millrace.instructions.sort;
 /// @param fold whether lower case counts as upper case
 record FilteredTextKey(LineEnds ends, KeyRange range, boolean dictionary, boolean fold)
     implements SortKey {
-  private boolean isPicked(byte b) {
+  private boolean isCompared(byte b) {
     if (!dictionary) {
       return b >= ' ' && b <= '~';
     }
@@ -28,25 +28,25 @@ record FilteredTextKey(LineEnds ends, KeyRange range, boolean dictionary, boolea
       int end = ends.next(bytes, start);
       this.at = range.from(bytes, start, end);
       this.to = range.to(bytes, start, end);
-      toPicked();
+      skipIgnored();
     }
 
-    private void toPicked() {
-      while (at < to && !isPicked(bytes[at])) {
+    private void skipIgnored() {
+      while (at < to && !isCompared(bytes[at])) {
         at++;
       }
     }
 
     long next() {
-      long seven = 0;
+      long packed = 0;
       int count = 0;
       while (count < TextWords.BYTES && at < to) {
         byte b = bytes[at++];
         int letter = fold && b >= 'a' && b <= 'z' ? b - ('a' - 'A') : b;
-        seven |= (long) letter << (Byte.SIZE * count++);
-        toPicked();
+        packed |= (long) letter << (Byte.SIZE * count++);
+        skipIgnored();
       }
-      return at < to ? TextWords.full(seven) : TextWords.last(seven, count);
+      return at < to ? TextWords.full(packed) : TextWords.last(packed, count);
     }
   }
 

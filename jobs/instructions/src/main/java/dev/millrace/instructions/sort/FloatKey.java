@@ -11,10 +11,10 @@ package dev.millrace.instructions.sort;
 /// Like every [SortKey], it is encoded as 64-bit words that sort in the same order as the keys. It
 /// has two: the upper 63 bits of the number's rank in that order, and then the lower bits.
 record FloatKey(LineEnds ends, KeyRange range) implements SortKey {
-  private LongDouble.Place place(byte[] bytes, int start) {
-    int end = ends.next(bytes, start);
-    int from = range.from(bytes, start, end);
-    return LongDouble.place(bytes, from, Math.max(from, range.to(bytes, start, end)));
+  private LongDouble.Place rankOf(byte[] bytes, int start) {
+    int lineEnd = ends.next(bytes, start);
+    int from = range.from(bytes, start, lineEnd);
+    return LongDouble.rank(bytes, from, Math.max(from, range.to(bytes, start, lineEnd)));
   }
 
   private static long upper(LongDouble.Place place) {
@@ -27,7 +27,7 @@ record FloatKey(LineEnds ends, KeyRange range) implements SortKey {
 
   @Override
   public long word(byte[] bytes, int start, int index) {
-    LongDouble.Place place = place(bytes, start);
+    LongDouble.Place place = rankOf(bytes, start);
     return index == 0 ? upper(place) : lower(place);
   }
 
@@ -38,7 +38,7 @@ record FloatKey(LineEnds ends, KeyRange range) implements SortKey {
 
   @Override
   public int words(byte[] bytes, int start, long[] target, int count) {
-    LongDouble.Place place = place(bytes, start);
+    LongDouble.Place place = rankOf(bytes, start);
     target[count] = upper(place);
     if (count + 1 == target.length) {
       return target.length;
@@ -49,8 +49,8 @@ record FloatKey(LineEnds ends, KeyRange range) implements SortKey {
 
   @Override
   public int difference(byte[] bytes, int one, int other, int index) {
-    LongDouble.Place a = place(bytes, one);
-    LongDouble.Place b = place(bytes, other);
+    LongDouble.Place a = rankOf(bytes, one);
+    LongDouble.Place b = rankOf(bytes, other);
     if (a.upper() != b.upper()) {
       return 0;
     }

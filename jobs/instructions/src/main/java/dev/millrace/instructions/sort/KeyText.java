@@ -30,7 +30,7 @@ final class KeyText {
   private final String text;
   private int at;
   private KeyOptions options = KeyOptions.NONE;
-  private String wrong = "";
+  private String firstError = "";
 
   private KeyText(String text) {
     this.text = text;
@@ -46,24 +46,24 @@ final class KeyText {
   static Read read(String text) {
     KeyText reading = new KeyText(text);
     Optional<Typed> key = reading.key();
-    return key.isPresent() ? new Read.Good(key.get()) : new Read.Bad(reading.wrong);
+    return key.isPresent() ? new Read.Good(key.get()) : new Read.Bad(reading.firstError);
   }
 
   private Optional<Typed> key() {
     int firstField = number("field", 1);
-    int firstByte = take('.') ? number("byte", 1) : 1;
+    int firstByte = consume('.') ? number("byte", 1) : 1;
     letters(false);
     int lastField = 0;
     int lastBytes = 0;
-    if (take(',')) {
+    if (consume(',')) {
       lastField = number("field", 1);
-      lastBytes = take('.') ? number("byte", 0) : 0;
+      lastBytes = consume('.') ? number("byte", 0) : 0;
       letters(true);
     }
     if (at < text.length()) {
       fail("'" + text.charAt(at) + "' is not one of the letters b, d, f, g, h, i, n, r");
     }
-    if (!wrong.isEmpty()) {
+    if (!firstError.isEmpty()) {
       return Optional.empty();
     }
     return Optional.of(
@@ -103,15 +103,15 @@ final class KeyText {
     }
   }
 
-  private boolean take(char wanted) {
-    boolean there = at < text.length() && text.charAt(at) == wanted;
+  private boolean consume(char expected) {
+    boolean there = at < text.length() && text.charAt(at) == expected;
     at += there ? 1 : 0;
     return there;
   }
 
   private void fail(String why) {
-    if (wrong.isEmpty()) {
-      wrong = why;
+    if (firstError.isEmpty()) {
+      firstError = why;
     }
   }
 }

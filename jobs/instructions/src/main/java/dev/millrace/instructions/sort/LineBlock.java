@@ -19,20 +19,20 @@ final class LineBlock {
   private final byte[] memory;
   private final Entries entries;
   private final LineOrder order;
-  private final int longestBytes;
+  private final int maxLineBytes;
   private final PieceInput input;
   private final Iterator<Segment> segments;
   private Optional<Segment> segment = Optional.empty();
   private long position;
-  private int taken; // the end of the lines that have entries
+  private int indexedBytes; // the end of the lines that have entries
   private int filled;
 
   /// @param memory an array of at least [SortLimits#leastBlockBytes]
-  LineBlock(byte[] memory, LineOrder order, int longestBytes, PieceInput input) {
+  LineBlock(byte[] memory, LineOrder order, int maxLineBytes, PieceInput input) {
     this.memory = memory;
     this.entries = new Entries(memory);
     this.order = order;
-    this.longestBytes = longestBytes;
+    this.maxLineBytes = maxLineBytes;
     this.input = input;
     this.segments = input.segments().iterator();
   }
@@ -45,7 +45,7 @@ final class LineBlock {
 
   /// The size of all lines of this block.
   int sizeBytes() {
-    return taken;
+    return indexedBytes;
   }
 
   /// Moves to the next block.
@@ -53,22 +53,23 @@ final class LineBlock {
   /// @return false when there is none
   /// @throws MillraceException BAD_INPUT for a line that is too long
   boolean next() {
-    filled -= taken;
-    System.arraycopy(memory, taken, memory, 0, filled);
-    taken = 0;
+    filled -= indexedBytes;
+    System.arraycopy(memory, indexedBytes, memory, 0, filled);
+    indexedBytes = 0;
     entries.clear();
-    while (takeLines()) {
-      if (filled - taken > longestBytes) {
+    while (indexLines()) {
+      if (filled - indexedBytes > maxLineBytes) {
         throw tooLong();
       }
-      int room = entries.roomWithOneMore() - filled - 1; // 1 for a missing line terminator
+      int room =
+          entries.lineCapacityWithOneMoreEntry() - filled - 1; // 1 for a missing line terminator
       if (room <= 0) {
         return true;
       }
       int count = read(Math.min(room, READ_BYTES));
       if (count > 0) {
         filled += count;
-      } else if (filled > taken) {
+      } else if (filled > indexedBytes) {
         memory[filled++] = order.ends().value();
       } else if (!nextSegment()) {
         return entries.count() > 0;
@@ -80,20 +81,20 @@ final class LineBlock {
   /// Creates entries for the lines in memory.
   ///
   /// @return false when there is no room for another
-  private boolean takeLines() {
-    while (taken < filled) {
-      int end = order.ends().next(memory, taken, filled);
-      if (end - taken > longestBytes) {
+  private boolean indexLines() {
+    while (indexedBytes < filled) {
+      int end = order.ends().next(memory, indexedBytes, filled);
+      if (end - indexedBytes > maxLineBytes) {
         throw tooLong();
       }
       if (end == filled) {
         return true;
       }
-      if (entries.roomWithOneMore() < filled) {
+      if (entries.lineCapacityWithOneMoreEntry() < filled) {
         return false;
       }
-      entries.add(order.word(memory, taken, LineOrder.FIRST), taken);
-      taken = end + 1;
+      entries.add(order.word(memory, indexedBytes, LineOrder.FIRST), indexedBytes);
+      indexedBytes = end + 1;
     }
     return true;
   }
@@ -121,6 +122,6 @@ final class LineBlock {
         ErrorCode.BAD_INPUT,
         "'%s': a line is longer than %s: split it, or use an instruction that does not process lines"
             .formatted(
-                Text.printable(segment.orElseThrow().label()), ByteUnits.format(longestBytes)));
+                Text.printable(segment.orElseThrow().label()), ByteUnits.format(maxLineBytes)));
   }
 }

@@ -14,20 +14,20 @@ final class LineEnds {
 
   static final VarHandle LONGS =
       MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
-  static final long ONES = 0x0101010101010101L;
-  static final long TOPS = 0x8080808080808080L;
+  static final long LOW_BITS = 0x0101010101010101L;
+  static final long HIGH_BITS = 0x8080808080808080L;
 
-  private final byte end;
+  private final byte terminator;
   private final long pattern;
 
-  LineEnds(byte end) {
-    this.end = end;
-    this.pattern = ONES * (end & 0xff);
+  LineEnds(byte terminator) {
+    this.terminator = terminator;
+    this.pattern = LOW_BITS * (terminator & 0xff);
   }
 
   /// Returns the terminator byte: a line feed, or NUL for `sort -z`.
   byte value() {
-    return end;
+    return terminator;
   }
 
   /// Searches eight bytes at once for the terminator. In the result, the lowest set bit is the top
@@ -35,7 +35,7 @@ final class LineEnds {
   /// meaningless. Returns 0 if no byte matches.
   long marks(long eight) {
     long zeroAtEnd = eight ^ pattern;
-    return (zeroAtEnd - ONES) & ~zeroAtEnd & TOPS;
+    return (zeroAtEnd - LOW_BITS) & ~zeroAtEnd & HIGH_BITS;
   }
 
   /// Returns the index of the first terminator at or after `from`. There must be one.

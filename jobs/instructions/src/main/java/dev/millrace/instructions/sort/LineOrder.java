@@ -47,14 +47,14 @@ final class LineOrder {
   private final SortKey[] keys;
 
   /// Masks that turn unsigned words into signed numbers, and reverse the order of descending keys.
-  private final long[] turns;
+  private final long[] flipMasks;
 
   LineOrder(LineEnds ends, List<Directed> keys, Ties ties) {
     Check.that(!keys.isEmpty() && keys.size() <= MAX_KEYS + 1, "%d keys", keys.size());
     this.ends = ends;
     this.ties = ties;
     this.keys = keys.stream().map(Directed::key).toArray(SortKey[]::new);
-    this.turns =
+    this.flipMasks =
         keys.stream()
             .mapToLong(key -> key.descending() ? Long.MAX_VALUE : Long.MIN_VALUE)
             .toArray();
@@ -64,7 +64,7 @@ final class LineOrder {
     this.ends = same.ends;
     this.ties = ties;
     this.keys = same.keys;
-    this.turns = same.turns;
+    this.flipMasks = same.flipMasks;
   }
 
   /// Returns a copy of this order that keeps all equal lines, in input order.
@@ -93,13 +93,13 @@ final class LineOrder {
   /// The word at `position` of the line at `start`, as a signed number.
   long word(byte[] bytes, int start, int position) {
     int key = position >>> INDEX_BITS;
-    return keys[key].word(bytes, start, position & INDEX_MASK) ^ turns[key];
+    return keys[key].word(bytes, start, position & INDEX_MASK) ^ flipMasks[key];
   }
 
   /// Returns the position that follows `position`, or [#END]. `word` is the word at `position`.
   int next(int position, long word) {
     int key = position >>> INDEX_BITS;
-    if (!keys[key].isLast(word ^ turns[key])) {
+    if (!keys[key].isLast(word ^ flipMasks[key])) {
       return position + 1;
     }
     return key + 1 < keys.length ? (key + 1) << INDEX_BITS : END;
@@ -125,18 +125,18 @@ final class LineOrder {
     return END;
   }
 
-  /// Returns up to `most` of a line's first words. For each key, this takes time proportional to
-  /// the length of the line.
-  LinePrefix prefix(byte[] bytes, int start, int most) {
-    long[] words = new long[most];
+  /// Returns up to `maxWords` of a line's first words. For each key, this takes time proportional
+  /// to the length of the line.
+  LinePrefix prefix(byte[] bytes, int start, int maxWords) {
+    long[] words = new long[maxWords];
     int count = 0;
     boolean whole = false;
-    for (int key = 0; key < keys.length && count < most; key++) {
+    for (int key = 0; key < keys.length && count < maxWords; key++) {
       int from = count;
       count = keys[key].words(bytes, start, words, from);
       whole = key == keys.length - 1 && keys[key].isLast(words[count - 1]);
       for (int i = from; i < count; i++) {
-        words[i] ^= turns[key];
+        words[i] ^= flipMasks[key];
       }
     }
     return new LinePrefix(Arrays.copyOf(words, count), whole);

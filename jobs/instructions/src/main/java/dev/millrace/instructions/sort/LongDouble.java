@@ -41,14 +41,14 @@ final class LongDouble {
   private static final int PAYLOAD_BITS = 62;
 
   /// Exponents are clamped to this value, since anything larger means infinity or 0.
-  private static final int FAR = 1_000_000_000;
+  private static final int MAX_PARSED_EXPONENT = 1_000_000_000;
 
-  private static final Place NOTHING = new Place(0, 0);
+  private static final Place NOT_A_NUMBER_RANK = new Place(0, 0);
 
   private LongDouble() {}
 
   /// Parses the number at the beginning of a byte range and returns its rank.
-  static Place place(byte[] bytes, int from, int to) {
+  static Place rank(byte[] bytes, int from, int to) {
     int at = from;
     while (at < to && (bytes[at] == ' ' || (bytes[at] >= '\t' && bytes[at] <= '\r'))) {
       at++;
@@ -69,9 +69,9 @@ final class LongDouble {
                 || (at + 2 < to && bytes[at + 2] == '.' && hex(bytes, at + 3, to) >= 0));
     Reading reading = new Reading(bytes, hexadecimal ? at + 2 : at, to, hexadecimal ? 16 : 10);
     if (!reading.read()) {
-      return NOTHING;
+      return NOT_A_NUMBER_RANK;
     }
-    return reading.place(minus);
+    return reading.rank(minus);
   }
 
   private static boolean isWord(byte[] bytes, int at, int to, String word) {
@@ -142,8 +142,8 @@ final class LongDouble {
     private final int base;
     private int at;
     private final StringBuilder digits = new StringBuilder();
-    private boolean any;
-    private boolean rest;
+    private boolean sawDigit;
+    private boolean droppedNonZero;
     private long
         scale; // digits after the point, minus the digits before it that are not in `digits`
 
@@ -161,17 +161,17 @@ final class LongDouble {
         at++;
         digits(true);
       }
-      return any;
+      return sawDigit;
     }
 
     private void digits(boolean afterPoint) {
       for (; at < to && Character.digit(bytes[at], base) >= 0; at++) {
-        any = true;
+        sawDigit = true;
         boolean kept = digits.length() < MAX_DIGITS;
         if (kept && !(digits.isEmpty() && bytes[at] == '0')) {
           digits.append((char) bytes[at]);
         }
-        rest |= !kept && bytes[at] != '0';
+        droppedNonZero |= !kept && bytes[at] != '0';
         scale += afterPoint && kept ? 1 : 0;
         scale -= !afterPoint && !kept ? 1 : 0;
       }
@@ -189,17 +189,17 @@ final class LongDouble {
       }
       long exponent = 0;
       for (; next < to && bytes[next] >= '0' && bytes[next] <= '9'; next++) {
-        exponent = Math.min(FAR, 10 * exponent + bytes[next] - '0');
+        exponent = Math.min(MAX_PARSED_EXPONENT, 10 * exponent + bytes[next] - '0');
       }
       return minus ? -exponent : exponent;
     }
 
-    Place place(boolean minus) {
+    Place rank(boolean minus) {
       if (digits.isEmpty()) {
         return number(minus, 0, 0);
       }
       // Non-zero digits beyond `MAX_DIGITS` round in the same way as a single trailing 1.
-      if (rest) {
+      if (droppedNonZero) {
         digits.append('1');
         scale++;
       }
@@ -226,11 +226,11 @@ final class LongDouble {
 
   /// Rounds the non-zero fraction `over / under` to the nearest representable number, and returns
   /// its rank.
-  private static Place rounded(boolean minus, BigInteger over, BigInteger under) {
-    int shift = PRECISION + 2 - (over.bitLength() - under.bitLength());
+  private static Place rounded(boolean minus, BigInteger numerator, BigInteger denominator) {
+    int shift = PRECISION + 2 - (numerator.bitLength() - denominator.bitLength());
     BigInteger[] divided =
-        (shift >= 0 ? over.shiftLeft(shift) : over)
-            .divideAndRemainder(shift >= 0 ? under : under.shiftLeft(-shift));
+        (shift >= 0 ? numerator.shiftLeft(shift) : numerator)
+            .divideAndRemainder(shift >= 0 ? denominator : denominator.shiftLeft(-shift));
     // One more bit shows whether there is a remainder.
     BigInteger exact = divided[0].shiftLeft(1);
     exact = divided[1].signum() == 0 ? exact : exact.setBit(0);

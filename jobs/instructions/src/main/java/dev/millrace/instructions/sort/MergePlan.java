@@ -34,12 +34,12 @@ final class MergePlan implements StagePlan {
 
   /// Plans the stage that merges the runs described by the previous stage's results.
   ///
-  /// @param edge maps a sampled line to a boundary at or before it at which a range may start
-  MergeStage after(List<TaskResult> results, UnaryOperator<LinePrefix> edge) {
+  /// @param toBoundary maps a sampled line to a boundary at or before it at which a range may start
+  MergeStage after(List<TaskResult> results, UnaryOperator<LinePrefix> toBoundary) {
     List<SortedRun> runs = SortedRun.of(results, order.unique());
     List<Group> groups = new ArrayList<>();
     for (List<SortedRun> group : groups(runs)) {
-      groups.add(new Group(group, splitters(group, results, edge)));
+      groups.add(new Group(group, splitters(group, results, toBoundary)));
     }
     return new MergeStage(order, limits, memory, groups);
   }
@@ -51,29 +51,30 @@ final class MergePlan implements StagePlan {
   }
 
   private List<LinePrefix> splitters(
-      List<SortedRun> group, List<TaskResult> results, UnaryOperator<LinePrefix> edge) {
+      List<SortedRun> group, List<TaskResult> results, UnaryOperator<LinePrefix> toBoundary) {
     List<SortedRun> sampled = new ArrayList<>();
     long total = 0;
     for (SortedRun run : group) {
       sampled.add(run.withSamples(results));
       total += run.textBytes();
     }
-    return Splitters.choose(sampled, limits.rangeBytes(total), edge);
+    return Splitters.choose(sampled, limits.rangeBytes(total), toBoundary);
   }
 
   /// Divides the runs into groups of adjacent runs that are merged together.
   private List<List<SortedRun>> groups(List<SortedRun> runs) {
-    long wanted = LineEnds.SPARE_BYTES;
+    long neededBytes = LineEnds.SPARE_BYTES;
     for (SortedRun run : runs) {
-      wanted += limits.runBytes(run.longestBytes());
+      neededBytes += limits.runBytes(run.longestBytes());
     }
-    int most = wanted <= limits.mergeBytes() ? runs.size() : runsPerGroup(runs.size(), wanted);
+    int maxRunsPerGroup =
+        neededBytes <= limits.mergeBytes() ? runs.size() : runsPerGroup(runs.size(), neededBytes);
     List<List<SortedRun>> groups = new ArrayList<>();
     List<SortedRun> group = new ArrayList<>();
     long bytes = LineEnds.SPARE_BYTES;
     for (SortedRun run : runs) {
       int more = limits.runBytes(run.longestBytes());
-      if (group.size() == most || bytes + more > limits.mergeBytes()) {
+      if (group.size() == maxRunsPerGroup || bytes + more > limits.mergeBytes()) {
         groups.add(List.copyOf(group));
         group.clear();
         bytes = LineEnds.SPARE_BYTES;

@@ -85,31 +85,31 @@ record MergeStage(LineOrder order, SortLimits limits, SortMemory memory, List<Gr
   }
 
   private final class Task {
-    private final int number;
+    private final int groupIndex;
     private final Group group;
     private final int range;
     private final StageInput input;
     private final TaskContext context;
 
-    Task(int number, int range, StageInput input, TaskContext context) {
-      this.number = number;
-      this.group = groups.get(number);
+    Task(int groupIndex, int range, StageInput input, TaskContext context) {
+      this.groupIndex = groupIndex;
+      this.group = groups.get(groupIndex);
       this.range = range;
       this.input = input;
       this.context = context;
     }
 
     SortMemory.Grant takeMemory() {
-      int least = LineEnds.SPARE_BYTES;
+      int minBytes = LineEnds.SPARE_BYTES;
       long total = 0;
       for (SortedRun run : group.runs()) {
-        least += limits.runBytes(run.longestBytes());
+        minBytes += limits.runBytes(run.longestBytes());
         total += run.sizeBytes();
       }
       // The sizes of the ranges are not known yet, because finding them needs memory: assume twice
       // the average.
-      long useful = least + 2 * total / group.ranges();
-      return memory.take(least, useful, context);
+      long useful = minBytes + 2 * total / group.ranges();
+      return memory.take(minBytes, useful, context);
     }
 
     /// Merges this task's range into `output`, and describes what was written. Returns empty if the
@@ -123,14 +123,14 @@ record MergeStage(LineOrder order, SortLimits limits, SortMemory memory, List<Gr
       boolean last = groups.size() == 1;
       if (last && sources.size() == 1) {
         copy(sources.getFirst(), bytes, output);
-        return Optional.of(new SortedPart(number, size, 0, List.of(), LinePrefix.NONE));
+        return Optional.of(new SortedPart(groupIndex, size, 0, List.of(), LinePrefix.NONE));
       }
       RunWriter writer =
           new RunWriter(
               output, context.buffer(), order, last ? Long.MAX_VALUE : limits.sampleBytes(size));
       int lastLine = new RunMerge(order, bytes, readers(sources, bytes)).writeTo(writer);
       context.add("lines", writer.lines());
-      return writer.finish(number, bytes, lastLine);
+      return writer.finish(groupIndex, bytes, lastLine);
     }
 
     /// The part of a run that this task merges.

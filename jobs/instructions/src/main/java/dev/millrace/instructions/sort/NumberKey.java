@@ -28,7 +28,7 @@ record NumberKey(LineEnds ends, KeyRange range) implements SortKey {
 
   /// A number with at least this many digits before the point stores that count in 24 additional
   /// bits.
-  private static final int LARGE = 127;
+  private static final int LONG_COUNT_MARKER = 127;
 
   private static final int LARGE_FIRST_WORD_DIGITS = 8;
   private static final int LARGE_BITS = 24;
@@ -49,7 +49,7 @@ record NumberKey(LineEnds ends, KeyRange range) implements SortKey {
     }
 
     int firstWordDigits() {
-      return whole < LARGE ? FIRST_WORD_DIGITS : LARGE_FIRST_WORD_DIGITS;
+      return whole < LONG_COUNT_MARKER ? FIRST_WORD_DIGITS : LARGE_FIRST_WORD_DIGITS;
     }
 
     long word(byte[] bytes, int index) {
@@ -62,10 +62,10 @@ record NumberKey(LineEnds ends, KeyRange range) implements SortKey {
       if (index > 0) {
         from = most + (index - 1) * WORD_DIGITS;
         most = WORD_DIGITS;
-      } else if (whole < LARGE) {
+      } else if (whole < LONG_COUNT_MARKER) {
         word = POSITIVE | whole;
       } else {
-        word = (POSITIVE | LARGE) << LARGE_BITS | whole;
+        word = (POSITIVE | LONG_COUNT_MARKER) << LARGE_BITS | whole;
       }
       for (int i = from; i < from + most; i++) {
         word = word << DIGIT_BITS | digit(bytes, i);

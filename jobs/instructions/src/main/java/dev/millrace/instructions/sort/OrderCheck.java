@@ -19,7 +19,7 @@ import java.util.Optional;
 /// The check reads the segment once, and keeps only two lines and one read buffer in memory.
 final class OrderCheck {
   private static final int READ_BYTES = (int) ByteUnits.MIB;
-  private static final int BACK_BYTES = (int) (64 * ByteUnits.KIB);
+  private static final int BACKWARD_READ_BYTES = (int) (64 * ByteUnits.KIB);
 
   /// The maximum number of bytes of a line that an error message shows.
   private static final int SHOWN_BYTES = 1000;
@@ -47,14 +47,14 @@ final class OrderCheck {
     this.segment = segment;
   }
 
-  Result check(SortMemory of, TaskContext context) {
+  Result check(SortMemory sortMemory, TaskContext context) {
     if (segment.lengthBytes() == 0) {
       return new Result(0, Optional.empty());
     }
     long inputBytes = segment.offset() + segment.lengthBytes();
     int longest = (int) Math.min(limits.longestLineBytes(), inputBytes);
     int least = 2 * (longest + 1) + LineEnds.SPARE_BYTES + (int) Math.min(READ_BYTES, inputBytes);
-    try (SortMemory.Grant grant = of.take(least, least, context)) {
+    try (SortMemory.Grant grant = sortMemory.take(least, least, context)) {
       memory = grant.bytes();
       return check(lineBefore());
     }
@@ -63,14 +63,14 @@ final class OrderCheck {
   private Result check(long from) {
     position = from;
     long lines = from == segment.offset() ? 0 : -1; // the line before the segment is not counted
-    boolean any = false;
+    boolean hasPreviousLine = false;
     for (int end = next(0); end >= 0; end = next(end + 1)) {
       lines++;
-      if (any && outOfOrder()) {
+      if (hasPreviousLine && outOfOrder()) {
         int shown = Math.min(end - start, SHOWN_BYTES);
         return new Result(lines, Optional.of(new String(memory, start, shown, UTF_8)));
       }
-      any = true;
+      hasPreviousLine = true;
     }
     return new Result(lines, Optional.empty());
   }
@@ -91,14 +91,14 @@ final class OrderCheck {
     start = from;
     int at = order.ends().next(memory, start, filled);
     while (at == filled) {
-      int unseen = filled - start;
+      int scannedBytes = filled - start;
       if (!read()) {
         if (filled == start) {
           return -1;
         }
         memory[filled++] = order.ends().value(); // the last line may lack its terminator
       }
-      at = order.ends().next(memory, start + unseen, filled);
+      at = order.ends().next(memory, start + scannedBytes, filled);
     }
     requireLength(at - start);
     return at;
@@ -143,7 +143,7 @@ final class OrderCheck {
   /// The start of the last line that begins before the segment.
   private long lineBefore() {
     long to = segment.offset() - 1; // the line feed before the segment belongs to the line
-    byte[] step = new byte[BACK_BYTES];
+    byte[] step = new byte[BACKWARD_READ_BYTES];
     while (to > 0) {
       long from = Math.max(0, to - step.length);
       int length = (int) (to - from);

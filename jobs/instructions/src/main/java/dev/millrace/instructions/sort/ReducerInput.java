@@ -14,7 +14,7 @@ import java.util.Optional;
 /// them back into plain lines. It also tracks the most frequent key. Not thread-safe.
 final class ReducerInput implements KeySorter.Lines {
   /// Keys with fewer lines than this are not reported.
-  private static final long FREQUENT_LINES = 10_000;
+  private static final long MIN_REPORTED_LINES = 10_000;
 
   static final int SHOWN_CHARS = 60;
 
@@ -83,7 +83,7 @@ final class ReducerInput implements KeySorter.Lines {
 
   /// Returns the key with the most lines so far, if it has enough lines to be reported.
   Optional<Key> frequentKey() {
-    return keyLines >= FREQUENT_LINES && keyLines > frequent.map(Key::lines).orElse(0L)
+    return keyLines >= MIN_REPORTED_LINES && keyLines > frequent.map(Key::lines).orElse(0L)
         ? Optional.of(new Key(Text.printable(new String(key, UTF_8), SHOWN_CHARS), keyLines))
         : frequent;
   }

@@ -24,7 +24,7 @@ final class RunReader {
   private List<Slice> slices = List.of();
   private int slice;
   private long position;
-  private int mostBytes;
+  private int maxReadBytes;
   private int filled;
   private int previous;
   private int start;
@@ -42,10 +42,10 @@ final class RunReader {
 
   /// Positions the reader before the first line of the given slices.
   ///
-  /// @param mostBytes the maximum size of one read
-  void begin(List<Slice> slices, int mostBytes) {
+  /// @param maxReadBytes the maximum size of one read
+  void begin(List<Slice> slices, int maxReadBytes) {
     this.slices = slices;
-    this.mostBytes = mostBytes;
+    this.maxReadBytes = maxReadBytes;
     slice = 0;
     position = slices.isEmpty() ? 0 : slices.getFirst().from();
     filled = memoryFrom;
@@ -62,12 +62,12 @@ final class RunReader {
     start = end;
     int at = ends.next(memory, start, filled);
     while (at == filled) {
-      int unseen = filled - start;
+      int scannedBytes = filled - start;
       if (!read()) {
         Check.that(start == filled, "a run ends within a line");
         return false;
       }
-      at = ends.next(memory, start + unseen, filled);
+      at = ends.next(memory, start + scannedBytes, filled);
     }
     end = at + 1;
     return true;
@@ -104,7 +104,8 @@ final class RunReader {
     }
     makeRoom();
     Slice now = slices.get(slice);
-    int count = input.read(now.task(), position, memory, filled, wanted(now.to() - position));
+    int count =
+        input.read(now.task(), position, memory, filled, nextReadBytes(now.to() - position));
     Check.that(count > 0, "task %d wrote less than it said", now.task());
     position += count;
     filled += count;
@@ -114,7 +115,7 @@ final class RunReader {
   /// Moves the lines that are still needed to the front if a read would not fit after them.
   private void makeRoom() {
     int unused = previous - memoryFrom;
-    if (unused > 0 && memoryTo - filled < mostBytes) {
+    if (unused > 0 && memoryTo - filled < maxReadBytes) {
       System.arraycopy(memory, previous, memory, memoryFrom, filled - previous);
       previous -= unused;
       start -= unused;
@@ -125,8 +126,8 @@ final class RunReader {
 
   /// Returns the size of the next read: as much as fits, shortened where possible to end at the
   /// boundary of a storage frame.
-  private int wanted(long left) {
-    int most = (int) Math.min(left, Math.min(mostBytes, memoryTo - filled));
+  private int nextReadBytes(long left) {
+    int most = (int) Math.min(left, Math.min(maxReadBytes, memoryTo - filled));
     int beyondFrame = (int) ((position + most) % Limits.FRAME_BYTES);
     return most < left && beyondFrame < most ? most - beyondFrame : most;
   }

@@ -52,16 +52,16 @@ final class RunSearch {
       return part.sizeBytes();
     }
     long from = 0; // all lines that begin before this offset are before the prefix
-    long edge = part.sizeBytes(); // no line from this offset on is before the prefix
+    long boundary = part.sizeBytes(); // no line from this offset on is before the prefix
     for (Sample sample : part.samples()) {
       if (sample.prefix().isBefore(prefix)) {
         from = sample.offset();
       } else if (sample.prefix().compareTo(prefix) >= 0) {
-        edge = sample.offset();
+        boundary = sample.offset();
         break;
       }
     }
-    long to = edge; // no line begins between this offset and the boundary
+    long to = boundary; // no line begins between this offset and the boundary
     while (to - from > windowBytes) {
       long middle = middle(place, from, to);
       reader.begin(List.of(slice(place, middle, part.sizeBytes())), windowBytes);
@@ -71,13 +71,13 @@ final class RunSearch {
       } else if (order.isBefore(memory, reader.start(), prefix)) {
         from = offset(place) + reader.end() - reader.start();
       } else {
-        edge = offset(place);
-        to = edge;
+        boundary = offset(place);
+        to = boundary;
       }
     }
     return from < to
-        ? edgeInWindow(place, prefix, slice(place, from, edge), to).orElse(edge)
-        : edge;
+        ? edgeInWindow(place, prefix, slice(place, from, boundary), to).orElse(boundary)
+        : boundary;
   }
 
   private Optional<Long> edgeInWindow(Place place, LinePrefix prefix, Slice lines, long to) {

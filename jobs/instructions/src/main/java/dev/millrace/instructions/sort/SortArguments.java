@@ -16,7 +16,7 @@ final class SortArguments {
   private static final LineEnds NULS = new LineEnds((byte) 0);
 
   private final List<KeyText.Typed> keys = new ArrayList<>();
-  private KeyOptions global = KeyOptions.NONE;
+  private KeyOptions globalOptions = KeyOptions.NONE;
   private int separator = KeyRange.BLANKS;
   private boolean stable;
   private boolean unique;
@@ -35,30 +35,31 @@ final class SortArguments {
 
   /// @throws dev.millrace.base.MillraceException INVALID_ARGUMENT
   SortArguments(Options options) {
-    options.given().forEach(this::take);
+    options.given().forEach(this::applyOption);
   }
 
   Work work() {
     return work;
   }
 
-  private void take(Given option) {
+  private void applyOption(Given option) {
     String value = option.value();
     switch (option.option().name()) {
-      case "ignore-leading-blanks" -> global = global.withFirstBlanks().withLastBlanks();
-      case "check" -> check(value);
+      case "ignore-leading-blanks" ->
+          globalOptions = globalOptions.withFirstBlanks().withLastBlanks();
+      case "check" -> applyCheckOption(value);
       case "key" -> addKey(value);
       case "merge" -> work = work == Work.CHECK ? work : Work.MERGE;
       case "stable" -> stable = true;
-      case "sort" -> global = global.with(kind(value));
+      case "sort" -> globalOptions = globalOptions.with(kind(value));
       case "field-separator" -> setSeparator(value);
       case "unique" -> unique = true;
       case "zero-terminated" -> ends = NULS;
-      default -> global = global.with(option.option().letter().charAt(0));
+      default -> globalOptions = globalOptions.with(option.option().letter().charAt(0));
     }
   }
 
-  private void check(String value) {
+  private void applyCheckOption(String value) {
     if (!value.isEmpty() && !value.equals("diagnose-first")) {
       throw SortInstruction.INFO.invalid(
           "option --check '" + Text.printable(value) + "'",
@@ -110,15 +111,15 @@ final class SortArguments {
   LineOrder order() {
     List<Directed> order = new ArrayList<>();
     for (KeyText.Typed key : keys) {
-      order.add(key(key, key.options().none() ? global : key.options()));
+      order.add(key(key, key.options().none() ? globalOptions : key.options()));
     }
-    if (order.isEmpty() && !global.plain()) {
-      KeyText.Typed line = new KeyText.Typed(0, 0, KeyRange.LINE_END, 0, global);
-      order.add(key(line, global));
+    if (order.isEmpty() && !globalOptions.plain()) {
+      KeyText.Typed line = new KeyText.Typed(0, 0, KeyRange.LINE_END, 0, globalOptions);
+      order.add(key(line, globalOptions));
     }
     boolean keyed = !order.isEmpty();
     if (!keyed || !(stable || unique)) {
-      order.add(new Directed(new LineKey(ends), global.descending()));
+      order.add(new Directed(new LineKey(ends), globalOptions.descending()));
     }
     Ties ties = unique ? Ties.FIRST_ONLY : keyed && stable ? Ties.INPUT_ORDER : Ties.SAME;
     return new LineOrder(ends, order, ties);

@@ -23,9 +23,9 @@ import java.util.Optional;
 record SortCall(LineOrder order, SortLimits limits, SortMemory memory) implements Call {
   /// Unless its lines are very short, a piece can be sorted as a single run with this many times
   /// its size in memory.
-  private static final int USEFUL_FACTOR = 2;
+  private static final int MEMORY_FACTOR = 2;
 
-  private static final int USEFUL_BYTES = 1024;
+  private static final int EXTRA_MEMORY_BYTES = 1024;
 
   /// The number of lines whose first bytes are read together.
   private static final int BATCH_LINES = 32;
@@ -61,10 +61,10 @@ record SortCall(LineOrder order, SortLimits limits, SortMemory memory) implement
   /// Sorts a piece block by block, and returns the state of its task.
   Bytes sort(PieceInput input, TaskContext context, BlockWriter writer) throws IOException {
     long size = input.sizeBytes();
-    int least = limits.leastBlockBytes(size);
-    long useful = USEFUL_FACTOR * size + USEFUL_BYTES;
+    int minBytes = limits.leastBlockBytes(size);
+    long preferredBytes = MEMORY_FACTOR * size + EXTRA_MEMORY_BYTES;
     List<SortedPart> runs = new ArrayList<>();
-    try (SortMemory.Grant grant = memory.take(least, useful, context)) {
+    try (SortMemory.Grant grant = memory.take(minBytes, preferredBytes, context)) {
       LineBlock block = new LineBlock(grant.bytes(), order, limits.longestLineBytes(), input);
       while (block.next()) {
         Entries entries = block.entries();

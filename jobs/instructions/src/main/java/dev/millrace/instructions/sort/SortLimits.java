@@ -35,7 +35,7 @@ record SortLimits(
 
   /// The number of key ranges, and so of tasks, into which a merge is divided if the range size
   /// limits allow. This gives each slot on a few machines a few tasks.
-  static final int RANGES = 16;
+  static final int PREFERRED_RANGES = 16;
 
   /// The minimum number of samples per sorted run. A short run is therefore sampled more densely
   /// than [#sampleBytes].
@@ -72,7 +72,7 @@ record SortLimits(
 
   /// Returns the size of each key range when `totalBytes` are merged.
   long rangeBytes(long totalBytes) {
-    return Math.clamp(totalBytes / RANGES, leastRangeBytes, mostRangeBytes);
+    return Math.clamp(totalBytes / PREFERRED_RANGES, leastRangeBytes, mostRangeBytes);
   }
 
   /// The distance between samples of a run.

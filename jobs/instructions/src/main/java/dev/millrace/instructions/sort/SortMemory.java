@@ -24,7 +24,7 @@ import java.util.concurrent.locks.ReentrantLock;
 final class SortMemory {
   /// Sorting may use the heap size divided by this number. Readers and writers take three eighths
   /// of the heap, and the rest is left for the node.
-  private static final int HEAP_SHARE = 4;
+  private static final int HEAP_DIVISOR = 4;
 
   /// How often a waiting task checks whether it was cancelled, or must give its slot to another
   /// task.
@@ -42,7 +42,7 @@ final class SortMemory {
 
   private static final SortMemory OF_THIS_PROCESS =
       new SortMemory(
-          Math.max(Runtime.getRuntime().maxMemory() / HEAP_SHARE, SortLimits.USUAL.mergeBytes()),
+          Math.max(Runtime.getRuntime().maxMemory() / HEAP_DIVISOR, SortLimits.USUAL.mergeBytes()),
           Slots.ofThisProcess().defaultCount());
 
   private final long totalBytes;
@@ -55,7 +55,7 @@ final class SortMemory {
   private final Deque<Request> requests = new ArrayDeque<>();
 
   @GuardedBy("lock")
-  private final Deque<SoftReference<byte[]>> idle = new ArrayDeque<>();
+  private final Deque<SoftReference<byte[]>> cachedArrays = new ArrayDeque<>();
 
   @GuardedBy("lock")
   private long takenBytes;
@@ -91,7 +91,7 @@ final class SortMemory {
     try {
       // Check for cancellation without holding the lock. That call can block until other tasks
       // release the slot, and they may need the lock to return their memory.
-      while (!granted(request)) {
+      while (!awaitGrant(request)) {
         context.check();
       }
       Grant memory = new Grant(array(size));
@@ -99,7 +99,7 @@ final class SortMemory {
       return memory;
     } finally {
       if (!taken) {
-        giveUp(request);
+        cancelRequest(request);
       }
     }
   }
@@ -115,7 +115,7 @@ final class SortMemory {
   }
 
   /// Waits briefly for a request to be granted, and returns whether it has been.
-  private boolean granted(Request request) {
+  private boolean awaitGrant(Request request) {
     lock.lock();
     try {
       long nanos = TimeUnit.MILLISECONDS.toNanos(CHECK_MILLIS);
@@ -130,7 +130,7 @@ final class SortMemory {
     }
   }
 
-  private void giveUp(Request request) {
+  private void cancelRequest(Request request) {
     lock.lock();
     try {
       requests.remove(request);
@@ -162,8 +162,8 @@ final class SortMemory {
   private byte[] array(int size) {
     lock.lock();
     try {
-      while (size == shareBytes && !idle.isEmpty()) {
-        byte[] kept = idle.pop().get();
+      while (size == shareBytes && !cachedArrays.isEmpty()) {
+        byte[] kept = cachedArrays.pop().get();
         if (kept != null) {
           return kept;
         }
@@ -179,7 +179,7 @@ final class SortMemory {
     try {
       takenBytes -= array.length;
       if (array.length == shareBytes) {
-        idle.push(new SoftReference<>(array));
+        cachedArrays.push(new SoftReference<>(array));
       }
       grant();
     } finally {

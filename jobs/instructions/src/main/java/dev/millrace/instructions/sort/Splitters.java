@@ -24,14 +24,14 @@ final class Splitters {
   ///
   /// @param runs the runs, including their samples
   /// @param rangeBytes the target size of a range
-  /// @param edge maps a sample to a boundary at or before it at which a range may start
+  /// @param boundaryFor maps a sample to a boundary at or before it at which a range may start
   static List<LinePrefix> choose(
-      List<SortedRun> runs, long rangeBytes, UnaryOperator<LinePrefix> edge) {
+      List<SortedRun> runs, long rangeBytes, UnaryOperator<LinePrefix> boundaryFor) {
     List<Weight> weights = new ArrayList<>();
     long left = 0;
     for (SortedRun run : runs) {
       for (SortedRun.Place place : run.parts()) {
-        addWeights(place.part(), edge, weights);
+        addWeights(place.part(), boundaryFor, weights);
         left += place.part().textBytes();
       }
     }
@@ -40,8 +40,8 @@ final class Splitters {
     LinePrefix before = LinePrefix.NONE;
     long range = 0;
     for (Weight weight : weights) {
-      boolean another = weight.prefix().compareTo(before) != 0;
-      if (another && range >= rangeBytes && left > rangeBytes / 2) {
+      boolean differsFromPrevious = weight.prefix().compareTo(before) != 0;
+      if (differsFromPrevious && range >= rangeBytes && left > rangeBytes / 2) {
         splitters.add(weight.prefix());
         range = 0;
       }
@@ -53,12 +53,13 @@ final class Splitters {
   }
 
   private static void addWeights(
-      SortedPart part, UnaryOperator<LinePrefix> edge, List<Weight> weights) {
+      SortedPart part, UnaryOperator<LinePrefix> boundaryFor, List<Weight> weights) {
     List<Sample> samples = part.samples();
     for (int i = 0; i < samples.size(); i++) {
       long end = i + 1 < samples.size() ? samples.get(i + 1).textOffset() : part.textBytes();
       weights.add(
-          new Weight(edge.apply(samples.get(i).prefix()), end - samples.get(i).textOffset()));
+          new Weight(
+              boundaryFor.apply(samples.get(i).prefix()), end - samples.get(i).textOffset()));
     }
   }
 }

@@ -16,25 +16,25 @@ final class TextWords {
   /// The number of bytes of text in a word.
   static final int BYTES = 7;
 
-  private static final int MORE = 8;
+  private static final int MORE_TEXT_FOLLOWS = 8;
   private static final long COUNT_MASK = 0xff;
 
-  private static final long LOWS = ~LineEnds.TOPS;
-  private static final long FROM_A = LineEnds.ONES * (128 - 'a');
-  private static final long AFTER_Z = LineEnds.ONES * (128 - 'z' - 1);
+  private static final long LOWS = ~LineEnds.HIGH_BITS;
+  private static final long FROM_A = LineEnds.LOW_BITS * (128 - 'a');
+  private static final long AFTER_Z = LineEnds.LOW_BITS * (128 - 'z' - 1);
   private static final int TOP_TO_CASE = 2; // shifts a byte's top bit to the ASCII case bit
 
   private TextWords() {}
 
   static boolean isLast(long word) {
-    return (word & COUNT_MASK) != MORE;
+    return (word & COUNT_MASK) != MORE_TEXT_FOLLOWS;
   }
 
   /// Encodes the next word of a text that has at least eight more bytes.
   ///
   /// @param eight the next eight bytes, in little-endian order
   static long full(long eight) {
-    return (Long.reverseBytes(eight) & ~COUNT_MASK) | MORE;
+    return (Long.reverseBytes(eight) & ~COUNT_MASK) | MORE_TEXT_FOLLOWS;
   }
 
   /// Encodes the last word of a text.
@@ -59,7 +59,7 @@ final class TextWords {
   /// Converts eight bytes at once. For b < 128, the top bit of `b + (128 - n)` is set when b >= n.
   private static long upperCase(long eight) {
     long low = eight & LOWS;
-    long letters = (low + FROM_A) & ~(low + AFTER_Z) & ~eight & LineEnds.TOPS;
+    long letters = (low + FROM_A) & ~(low + AFTER_Z) & ~eight & LineEnds.HIGH_BITS;
     return eight - (letters >>> TOP_TO_CASE);
   }
 }

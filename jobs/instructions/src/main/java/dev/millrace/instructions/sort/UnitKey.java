@@ -11,7 +11,7 @@ package dev.millrace.instructions.sort;
 /// @param fold whether lower case counts as upper case. Then `m` is a unit; `k` always is
 record UnitKey(LineEnds ends, KeyRange range, NumberKey number, boolean fold) implements SortKey {
   private static final String UNITS = "KMGTPEZY";
-  private static final int MIDDLE = 16;
+  private static final int UNIT_BIAS = 16;
   private static final int UNIT_BITS = 4;
 
   /// Low bits that never occur in the last word of a number, so that the unit word is not mistaken
@@ -19,7 +19,7 @@ record UnitKey(LineEnds ends, KeyRange range, NumberKey number, boolean fold) im
   private static final long NOT_LAST = 8;
 
   private long unitWord(byte[] bytes, int start) {
-    return (long) (MIDDLE + unit(bytes, start)) << UNIT_BITS | NOT_LAST;
+    return (long) (UNIT_BIAS + unit(bytes, start)) << UNIT_BITS | NOT_LAST;
   }
 
   private int unit(byte[] bytes, int start) {

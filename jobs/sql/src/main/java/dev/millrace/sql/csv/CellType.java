@@ -14,7 +14,7 @@ enum CellType {
   VARCHAR;
 
   /// Returns the narrowest type that can hold the values of both types.
-  CellType and(CellType other) {
+  CellType commonType(CellType other) {
     if (this == other || other == UNKNOWN) {
       return this;
     }

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// Recognizes and converts the values of individual CSV cells. All methods are pure.
 final class Cells {
   /// The strings that mean NULL in a column that is not text.
-  static final List<String> MISSING =
+  static final List<String> NULL_MARKERS =
       List.of("NA", "N/A", "n/a", "#N/A", "NULL", "null", "NaN", "nan", "None", "\\N", "-", "--");
 
   /// Patterns for the ISO forms that DuckDB reads without conversion. They are evaluated by both
@@ -39,41 +39,43 @@ final class Cells {
 
   private Cells() {}
 
-  private static Pattern numbers(String mark, String group) {
+  private static Pattern numbers(String decimalMark, String group) {
     return Pattern.compile(
         "[-+−]?(?="
-            + mark
+            + decimalMark
             + "?\\d)(?:0|[1-9]\\d*|[1-9]\\d{0,2}([ '’"
             + group
             + "])\\d{3}(?:\\1\\d{3})*)?(?:"
-            + mark
+            + decimalMark
             + "\\d*)?(?:[eE][-+]?\\d{1,3})?");
   }
 
   static boolean isMissing(String cell) {
     return cell.isEmpty()
-        || (cell.length() <= 4 && !Character.isDigit(cell.charAt(0)) && MISSING.contains(cell));
+        || (cell.length() <= 4
+            && !Character.isDigit(cell.charAt(0))
+            && NULL_MARKERS.contains(cell));
   }
 
   /// Converts a cell to a number in DuckDB's syntax, or returns null if it is not a number. Digits
   /// with a leading zero are treated as a code, not as a number.
-  static @Nullable String number(String cell, char mark) {
-    if (isPlainNumber(cell, mark)) {
-      return cell.replace(mark, '.');
+  static @Nullable String number(String cell, char decimalMark) {
+    if (isPlainNumber(cell, decimalMark)) {
+      return cell.replace(decimalMark, '.');
     }
     if (isInfinite(cell)) {
       return cell;
     }
-    int group = cell.indexOf(mark == '.' ? ',' : '.');
+    int group = cell.indexOf(decimalMark == '.' ? ',' : '.');
     boolean shortGroup = group >= 0 && cell.length() - group <= 3;
     if (shortGroup
         || cell.length() > MAX_CHARS
-        || !(mark == '.' ? WITH_POINT : WITH_COMMA).matcher(cell).matches()) {
+        || !(decimalMark == '.' ? WITH_POINT : WITH_COMMA).matcher(cell).matches()) {
       return null;
     }
-    return cell.replace(mark == '.' ? "," : ".", "")
+    return cell.replace(decimalMark == '.' ? "," : ".", "")
         .replaceAll("[ '’]", "")
-        .replace(mark, '.')
+        .replace(decimalMark, '.')
         .replace('−', '-');
   }
 
@@ -85,9 +87,9 @@ final class Cells {
   }
 
   /// A fast path that recognizes most numbers without a regular expression.
-  private static boolean isPlainNumber(String cell, char mark) {
+  private static boolean isPlainNumber(String cell, char decimalMark) {
     int first = cell.startsWith("-") ? 1 : 0;
-    int point = cell.indexOf(mark);
+    int point = cell.indexOf(decimalMark);
     for (int i = first; i < cell.length(); i++) {
       if (i != point && (cell.charAt(i) < '0' || cell.charAt(i) > '9')) {
         return false;

@@ -40,11 +40,11 @@ final class ColumnSurvey {
   private long texts;
   private long firstTextLine;
   private String nullMarker = "";
-  private boolean filled = true;
+  private boolean hasNoEmptyCells = true;
   private boolean isoDates = true;
   private boolean shortYears;
   private boolean withUnit;
-  private boolean otherTimes;
+  private boolean hasAmPmTimes;
   private boolean numbersAsTexts;
   private boolean formulas;
   private boolean singleQuotes;
@@ -71,12 +71,12 @@ final class ColumnSurvey {
       width = width == 0 || width == written.length() ? written.length() : -1;
     }
     if (cell.isEmpty()) {
-      filled = false;
+      hasNoEmptyCells = false;
     } else if (Cells.isMissing(cell)) {
       nullMarker = cell;
     } else if (texts < ENOUGH_TEXTS) {
       CellType found = typeOf(line, cell);
-      type = type.and(found);
+      type = type.commonType(found);
       formulas |= file.isWorkbook() && cell.matches("(?s)=.*[A-Z]\\$?[\\d(].*");
       if (found != CellType.VARCHAR) {
         values++;
@@ -100,7 +100,7 @@ final class ColumnSurvey {
       return CellType.BOOLEAN;
     }
     if (Cells.isTime(cell)) {
-      otherTimes |= Character.isLetter(cell.charAt(cell.length() - 1));
+      hasAmPmTimes |= Character.isLetter(cell.charAt(cell.length() - 1));
       return CellType.TIME;
     }
     return addDate(line, cell);
@@ -146,10 +146,10 @@ final class ColumnSurvey {
   /// @param others what the table's other cells show about the decimal mark
   ColumnFormat decide(NumberSurvey.Marks others) {
     if (type.numeric()) {
-      return numbers(others);
+      return numberFormat(others);
     }
     if (type.dated()) {
-      return dates();
+      return dateFormat();
     }
     List<String> notes = new ArrayList<>();
     if (type == CellType.VARCHAR && (values >= texts || withUnit)) {
@@ -164,10 +164,10 @@ final class ColumnSurvey {
     if (type == CellType.VARCHAR && numbers.hasCommas()) {
       notes.add(commaNote(name));
     }
-    if (type == CellType.TIME && otherTimes) {
+    if (type == CellType.TIME && hasAmPmTimes) {
       notes.add("times with am and pm are converted");
     }
-    return format(type, '.', TimeFormat.YEAR_FIRST, !otherTimes || type != CellType.TIME, notes);
+    return format(type, '.', TimeFormat.YEAR_FIRST, !hasAmPmTimes || type != CellType.TIME, notes);
   }
 
   static String commaNote(String column) {
@@ -175,13 +175,13 @@ final class ColumnSurvey {
         .formatted(SqlQuotes.identifier(column));
   }
 
-  private ColumnFormat numbers(NumberSurvey.Marks others) {
+  private ColumnFormat numberFormat(NumberSurvey.Marks others) {
     if (numbers.reasonToKeepAsText().isPresent()) {
-      return text(numbers.reasonToKeepAsText().get());
+      return textFormat(numbers.reasonToKeepAsText().get());
     }
     if (file.isWorkbook()
         && (numbersAsTexts || numbers.hasGroups('.') || !numbers.type('.').numeric())) {
-      return text("the workbook mixes text and numbers in this column");
+      return textFormat("the workbook mixes text and numbers in this column");
     }
     Optional<Character> mark =
         file.isWorkbook()
@@ -194,7 +194,7 @@ final class ColumnSurvey {
     }
     char chosen = mark.get();
     if (!numbers.type(chosen).numeric()) {
-      return text("its decimal mark differs from the one you specified");
+      return textFormat("its decimal mark differs from the one you specified");
     }
     List<String> notes = new ArrayList<>();
     if (chosen == ',' && numbers.hasCommas()) {
@@ -214,7 +214,7 @@ final class ColumnSurvey {
         numbers.type(chosen), chosen, TimeFormat.YEAR_FIRST, !numbers.hasGroups(chosen), notes);
   }
 
-  private ColumnFormat dates() {
+  private ColumnFormat dateFormat() {
     Optional<String> answer = file.answer(Question.DATES);
     if (answer.equals(Optional.of("text"))) {
       return format(CellType.VARCHAR, '.', TimeFormat.YEAR_FIRST, true, List.of());
@@ -243,7 +243,7 @@ final class ColumnSurvey {
     return format(type, '.', chosen, isoDates, isoDates ? List.of() : List.of(note));
   }
 
-  private ColumnFormat text(String why) {
+  private ColumnFormat textFormat(String why) {
     return format(
         CellType.VARCHAR,
         '.',
@@ -255,7 +255,11 @@ final class ColumnSurvey {
   /// Builds the column's format. Text values are trimmed only if the whole column shows that the
   /// program which wrote it pads its cells.
   private ColumnFormat format(
-      CellType found, char mark, TimeFormat dateOrder, boolean plain, List<String> ofType) {
+      CellType found,
+      char mark,
+      TimeFormat dateOrder,
+      boolean needsNoConversion,
+      List<String> ofType) {
     List<String> notes = new ArrayList<>(ofType);
     boolean text = found == CellType.VARCHAR;
     boolean trimmed = paddedLine > 0 && (!text || allPadded || width > 0);
@@ -273,8 +277,8 @@ final class ColumnSurvey {
         found,
         mark,
         dateOrder,
-        plain && !trimmed,
-        filled,
+        needsNoConversion && !trimmed,
+        hasNoEmptyCells,
         trimmed,
         numbers.hasLongIntegers(),
         Optional.empty(),
@@ -287,7 +291,7 @@ final class ColumnSurvey {
         '.',
         TimeFormat.YEAR_FIRST,
         false,
-        filled,
+        hasNoEmptyCells,
         false,
         numbers.hasLongIntegers(),
         Optional.ofNullable(

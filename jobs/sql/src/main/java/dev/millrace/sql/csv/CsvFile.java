@@ -60,8 +60,8 @@ final class CsvFile {
 
   /// Reads the first rows to determine the file's dialect and header.
   ///
-  /// @param check a cancellation check, which throws when the work has to stop
-  CsvFile(Source source, Answers answers, Runnable check) throws IOException {
+  /// @param cancellationCheck a cancellation check, which throws when the work has to stop
+  CsvFile(Source source, Answers answers, Runnable cancellationCheck) throws IOException {
     this.source = source;
     this.answers = answers;
     var stated =
@@ -70,7 +70,7 @@ final class CsvFile {
             Optional.empty(),
             answer(Question.ENCODING),
             answer(Question.SHEET));
-    TableHead start = head(stated, check);
+    TableHead start = head(stated, cancellationCheck);
     separator = start.opener().dialect().separator().orElse(WORKBOOK);
     // Don't keep a workbook's opener: it holds the whole file, and a table can consist of thousands
     // of files.
@@ -94,9 +94,9 @@ final class CsvFile {
     }
   }
 
-  private TableHead head(Dialect stated, Runnable check) throws IOException {
+  private TableHead head(Dialect stated, Runnable cancellationCheck) throws IOException {
     try {
-      return TableHead.of(source, stated, check);
+      return TableHead.of(source, stated, cancellationCheck);
     } catch (AmbiguousFileException e) {
       throw ambiguityError(
           "several sheets have rows",
@@ -131,16 +131,16 @@ final class CsvFile {
         .equals("skip");
   }
 
-  /// Passes up to `mostRows` data rows to `sink`, and returns whether the end of the file was
+  /// Passes up to `maxRows` data rows to `sink`, and returns whether the end of the file was
   /// reached.
-  boolean read(long mostRows, RowSink sink, Runnable check) throws IOException {
+  boolean read(long maxRows, RowSink sink, Runnable cancellationCheck) throws IOException {
     int footer = answer(Question.FOOTER).map(Integer::parseInt).orElse(0);
-    Deque<Rows.Line> held = new ArrayDeque<>();
+    Deque<Rows.Line> possibleFooter = new ArrayDeque<>();
     long count = 0;
     try (Rows rows = opening.open()) {
       for (Rows.Line row; (row = rows.next()) != null; ) {
         if (row.number() % 256 == 0) {
-          check.run();
+          cancellationCheck.run();
         }
         if (row.blank()) {
           // DuckDB also skips empty lines, unless the table has only one column.
@@ -149,20 +149,20 @@ final class CsvFile {
             notes.add("empty rows are skipped");
           }
         } else if (row.number() > header.lastLine()) {
-          if (count++ == mostRows) {
+          if (count++ == maxRows) {
             return false;
           }
-          held.add(row);
+          possibleFooter.add(row);
         }
-        if (held.size() > footer) {
-          pass(held.remove(), sink);
+        if (possibleFooter.size() > footer) {
+          emitRow(possibleFooter.remove(), sink);
         }
       }
     }
     return true;
   }
 
-  private void pass(Rows.Line row, RowSink sink) throws IOException {
+  private void emitRow(Rows.Line row, RowSink sink) throws IOException {
     requireIntact(row);
     List<String> cells = row.cells();
     int width = header.names().size();
@@ -172,14 +172,14 @@ final class CsvFile {
     } else if (cells.size() > width && TableStart.filledWidth(cells) > width) {
       throw new UnreadableTableException(
           name(),
-          misfit(row),
+          describeWidthMismatch(row),
           "put quotes around cells that contain the separator, or add --answer header=LINE or separator=CHARACTER");
     } else if (cells.size() >= width) {
       sink.accept(row);
     } else if (answer(Question.SHORT_ROWS)
         .orElseThrow(() ->
             ambiguityError(
-                misfit(row),
+                describeWidthMismatch(row),
                 "short-rows=skip (leave such rows out) or short-rows=fill (their last cells are NULL)"))
         .equals("fill")) {
       sink.accept(
@@ -216,7 +216,7 @@ final class CsvFile {
     }
   }
 
-  private String misfit(Rows.Line row) {
+  private String describeWidthMismatch(Rows.Line row) {
     return "the table has %s columns, but line %s has %s"
         .formatted(header.names().size(), row.number(), row.cells().size());
   }
@@ -258,7 +258,7 @@ final class CsvFile {
   }
 
   Optional<String> answer(Question question) {
-    return answers.to(question, source.name());
+    return answers.answerFor(question, source.name());
   }
 
   UnreadableTableException ambiguityError(String question, String choices) {

@@ -33,7 +33,7 @@ record CsvHeader(List<String> written, List<String> names, long lastLine) {
     if (answer.isPresent()) {
       return answer.get().equals("none")
           ? none(file, rows)
-          : at(
+          : fromRow(
               file,
               rows.stream()
                   .filter(row -> row.number() == Long.parseLong(answer.get()))
@@ -49,20 +49,20 @@ record CsvHeader(List<String> written, List<String> names, long lastLine) {
         && lacksOneName(file, rows.getFirst(), rows)
         && rows.getFirst().cells().size() > 1
         && !TableHead.followsGap(rows, 1)
-        && !namesValues(first, rows)) {
-      return at(file, rows.getFirst(), rows);
+        && !hasWordAboveValues(first, rows)) {
+      return fromRow(file, rows.getFirst(), rows);
     }
     List<String> cells = first.cells();
-    Optional<Rows.Line> rival = earlierHeader(first, rows);
-    if (rival.isPresent()) {
-      long line = rival.get().number();
+    Optional<Rows.Line> earlierCandidate = earlierHeader(first, rows);
+    if (earlierCandidate.isPresent()) {
+      long line = earlierCandidate.get().number();
       throw file.ambiguityError(
           "line " + line + " may be the header or a title",
           "header=" + line + " or header=" + first.number());
     }
-    if (namesValues(first, rows)
-        || (cells.stream().noneMatch(TableStart::isValue) && !lacksValues(first, rows))) {
-      return at(file, first, rows);
+    if (hasWordAboveValues(first, rows)
+        || (cells.stream().noneMatch(TableStart::isValue) && !hasGapAboveValues(first, rows))) {
+      return fromRow(file, first, rows);
     }
     if (head.beginsWithData()) {
       return none(file, rows);
@@ -80,7 +80,8 @@ record CsvHeader(List<String> written, List<String> names, long lastLine) {
     if (index == 0 || TableHead.followsGap(rows, index)) {
       return Optional.empty();
     }
-    int leastWidth = Math.max(2, namesValues(header, rows) ? filledWidth(header.cells()) - 1 : 0);
+    int leastWidth =
+        Math.max(2, hasWordAboveValues(header, rows) ? filledWidth(header.cells()) - 1 : 0);
     return rows.stream()
         .limit(index)
         .filter(row ->
@@ -94,7 +95,7 @@ record CsvHeader(List<String> written, List<String> names, long lastLine) {
   /// Whether a row looks like data with a missing value: it has an empty cell above a column of
   /// numbers or dates, and isn't repeated later as a header might be. The first column is ignored,
   /// because it may be an unnamed index.
-  private static boolean lacksValues(Rows.Line row, List<Rows.Line> rows) {
+  private static boolean hasGapAboveValues(Rows.Line row, List<Rows.Line> rows) {
     List<List<String>> data = after(row, rows).toList();
     return !data.contains(row.cells())
         && IntStream.range(1, row.cells().size())
@@ -112,11 +113,12 @@ record CsvHeader(List<String> written, List<String> names, long lastLine) {
                 && !row.cells().equals(written)
                 && row.cells().stream().noneMatch(CsvHeader::isValue))
         .filter(row ->
-            namesValues(row, rows) || row.cells().stream().allMatch(cell -> cell.matches("[-=]*")));
+            hasWordAboveValues(row, rows)
+                || row.cells().stream().allMatch(cell -> cell.matches("[-=]*")));
   }
 
   /// Whether a row has a word above a column of numbers or dates.
-  private static boolean namesValues(Rows.Line header, List<Rows.Line> rows) {
+  private static boolean hasWordAboveValues(Rows.Line header, List<Rows.Line> rows) {
     List<List<String>> data = after(header, rows).toList();
     return IntStream.range(0, header.cells().size())
         .filter(i ->
@@ -184,7 +186,7 @@ record CsvHeader(List<String> written, List<String> names, long lastLine) {
 
   /// Builds the header from the given row. An unnamed trailing column is kept only if it has
   /// content.
-  private static CsvHeader at(CsvFile file, Rows.Line header, List<Rows.Line> rows) {
+  private static CsvHeader fromRow(CsvFile file, Rows.Line header, List<Rows.Line> rows) {
     List<String> cells = new ArrayList<>(header.cells());
     int used = after(header, rows).mapToInt(TableStart::filledWidth).max().orElse(1);
     if (lacksOneName(file, header, rows)) {

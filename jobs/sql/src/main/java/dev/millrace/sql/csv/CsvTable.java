@@ -51,7 +51,7 @@ public final class CsvTable {
   /// DuckDB's reader needs larger buffers for rows beyond this length.
   private static final int LONG_ROW_CHARS = 1 << 18;
 
-  private static final int NAMED_COLUMNS = 20;
+  private static final int MAX_LISTED_COLUMNS = 20;
 
   private final Engine engine;
   private final Answers answers;
@@ -73,7 +73,7 @@ public final class CsvTable {
   /// marker such as `NA`.
   public static String isMissing(String text) {
     return DirectScan.isAmong(
-        "trim(" + text + ")", Stream.concat(Cells.MISSING.stream(), Stream.of("")).toList());
+        "trim(" + text + ")", Stream.concat(Cells.NULL_MARKERS.stream(), Stream.of("")).toList());
   }
 
   /// Surveys a file, adds it to the table, and returns its column names.
@@ -117,7 +117,7 @@ public final class CsvTable {
 
   /// Resolves ambiguous decimal marks across files, so that a number such as `1.250` means the same
   /// in all files with the same format.
-  private void agreeOnMarks() throws IOException {
+  private void resolveDecimalMarks() throws IOException {
     Map<List<String>, Set<Character>> proven = new HashMap<>();
     for (FileSurvey survey : files) {
       survey
@@ -137,13 +137,13 @@ public final class CsvTable {
               .get(i)
               .resolvedAgainst(
                   (key, separator) -> proven.getOrDefault(List.of(key, separator), Set.of()));
-      boolean unsuited =
+      boolean needsFullSurvey =
           !survey.whole() && !survey.columns().stream().allMatch(ColumnFormat::plain);
-      files.set(i, unsuited ? survey(survey.file().source(), false) : survey);
-      again |= unsuited;
+      files.set(i, needsFullSurvey ? survey(survey.file().source(), false) : survey);
+      again |= needsFullSurvey;
     }
     if (again) {
-      agreeOnMarks();
+      resolveDecimalMarks();
     }
   }
 
@@ -154,7 +154,7 @@ public final class CsvTable {
   ///   file
   public String select(String scratchFile, Optional<String> pathColumn, TypeConflict.Choice choice)
       throws IOException {
-    agreeOnMarks();
+    resolveDecimalMarks();
     Map<String, Map<String, ColumnFormat>> formats = new HashMap<>();
     for (FileSurvey survey : files) {
       for (int i = 0; i < survey.columns().size(); i++) {
@@ -168,7 +168,7 @@ public final class CsvTable {
             survey.key(i),
             new TableColumn(
                 survey.file().header().names().get(i), format.type(), 1, false, format.doubt()),
-            TableColumn::and);
+            TableColumn::mergedWith);
       }
     }
     columns.replaceAll(
@@ -203,7 +203,7 @@ public final class CsvTable {
     scans.forEach((form, names) -> union.add(form.over(names)));
     String cells =
         IntStream.range(0, all.size())
-            .mapToObj(i -> named("#" + (i + 1), all.get(i)))
+            .mapToObj(i -> selectItem("#" + (i + 1), all.get(i)))
             .collect(joining(", "));
     String path =
         pathColumn
@@ -222,7 +222,7 @@ public final class CsvTable {
 
   /// Returns the select-list item for a column. An ambiguous column raises its question only when a
   /// query uses it.
-  private static String named(String cell, TableColumn column) {
+  private static String selectItem(String cell, TableColumn column) {
     return column
             .doubt()
             .map(doubt ->
@@ -287,7 +287,7 @@ public final class CsvTable {
     boolean untyped =
         columns.values().stream().anyMatch(column -> column.type() == CellType.UNKNOWN);
     return !files.stream().allMatch(FileSurvey::whole)
-        && (message.contains(DirectScan.MISFIT)
+        && (message.contains(DirectScan.ROW_MISMATCH_ERROR)
             || message.contains("CSV")
             || message.contains("unicode")
             || message.contains("GZIP")
@@ -350,9 +350,9 @@ public final class CsvTable {
 
   private static String listed(List<String> columns) {
     return (columns.size() == 1 ? "column " : "columns ")
-        + columns.stream().limit(NAMED_COLUMNS).collect(joining(", "))
-        + (columns.size() > NAMED_COLUMNS
-            ? " and " + (columns.size() - NAMED_COLUMNS) + " more"
+        + columns.stream().limit(MAX_LISTED_COLUMNS).collect(joining(", "))
+        + (columns.size() > MAX_LISTED_COLUMNS
+            ? " and " + (columns.size() - MAX_LISTED_COLUMNS) + " more"
             : "");
   }
 }

@@ -19,16 +19,16 @@ import java.util.stream.IntStream;
 /// its first rows.
 ///
 /// DuckDB reads all cells as text. Each cell that the query uses must then be written in the
-/// standard notation for its type, or the query fails with [#MISFIT]. This ensures that a fraction
-/// later in an integer column is not rounded, and that a later `007` does not become 7.
+/// standard notation for its type, or the query fails with [#ROW_MISMATCH_ERROR]. This ensures that
+/// a fraction later in an integer column is not rounded, and that a later `007` does not become 7.
 final class DirectScan {
-  static final String MISFIT = "a row differs from the first rows";
+  static final String ROW_MISMATCH_ERROR = "a row differs from the first rows";
 
   /// The `read_csv` options that turn off all of DuckDB's auto-detection.
   static final String STRICT =
       "auto_detect = false, strict_mode = true, quote = '\"', escape = '\"', hive_partitioning = false";
 
-  private static final String FAIL = "error('" + MISFIT + "')";
+  private static final String FAIL = "error('" + ROW_MISMATCH_ERROR + "')";
 
   /// The condition that an integer is exact as a DOUBLE, which holds below 2^53.
   private static final String EXACT = "abs($v) < 9007199254740992";
@@ -134,7 +134,7 @@ final class DirectScan {
     String infinite = type == CellType.DOUBLE ? " WHEN isinf($v) AND $c ILIKE '%inf%' THEN $v" : "";
     String missing = type == CellType.UNKNOWN ? "$c" : "NULL";
     return "CASE WHEN %s THEN $v WHEN $c IS NULL OR %s THEN %s%s ELSE %s END"
-        .formatted(fits, isAmong("$c", Cells.MISSING), missing, infinite, FAIL);
+        .formatted(fits, isAmong("$c", Cells.NULL_MARKERS), missing, infinite, FAIL);
   }
 
   private static String matching(String pattern) {

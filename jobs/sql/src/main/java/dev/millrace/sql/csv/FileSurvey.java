@@ -45,11 +45,11 @@ record FileSurvey(
           "Durchschnitt",
           "Gesamtergebnis");
 
-  static FileSurvey of(CsvFile file, long mostRows, Runnable check) throws IOException {
+  static FileSurvey of(CsvFile file, long maxRows, Runnable checkCancelled) throws IOException {
     var rows =
         new Collector(
             file.header().names().stream().map(name -> new ColumnSurvey(file, name)).toList());
-    boolean whole = file.read(mostRows, rows, check);
+    boolean whole = file.read(maxRows, rows, checkCancelled);
     if (whole && rows.endsWithFooter() && file.answer(Answers.Question.FOOTER).isEmpty()) {
       throw file.ambiguityError(
           "the last row, in line " + rows.lastLine + ", looks like a total or a footer",
@@ -139,15 +139,15 @@ record FileSurvey(
     }
 
     boolean endsWithFooter() {
-      boolean lone = columns.size() > 1 && TableStart.filledWidth(last) == 1;
-      boolean bareSums =
+      boolean hasOnlyFirstCell = columns.size() > 1 && TableStart.filledWidth(last) == 1;
+      boolean isUnlabelledTotals =
           labelled > 1
               && unlabelled == 1
               && last.getFirst().isEmpty()
               && last.stream().allMatch(cell -> cell.isEmpty() || TableStart.isValue(cell));
-      return bareSums
+      return isUnlabelledTotals
           || last.stream().filter(cell -> !cell.isEmpty()).limit(1).anyMatch(TOTALS::contains)
-          || (lone
+          || (hasOnlyFirstCell
               && (columns.getFirst().hasOnlyTextIn(lastLine)
                   || (last.getFirst().contains(" ") && !TableStart.isValue(last.getFirst()))));
     }

@@ -28,8 +28,8 @@ final class NumberSurvey {
   /// separator.
   private final Occurrences unclear = new Occurrences();
 
-  private CellType withPoint = CellType.UNKNOWN;
-  private CellType withComma = CellType.UNKNOWN;
+  private CellType typeIfPointIsMark = CellType.UNKNOWN;
+  private CellType typeIfCommaIsMark = CellType.UNKNOWN;
   private boolean unclearPoint;
   private boolean unclearComma;
   private boolean groupsWithPoint;
@@ -38,15 +38,15 @@ final class NumberSurvey {
   private boolean minus;
   private boolean infinite;
   private boolean longIntegers;
-  private boolean onlyAddresses = true;
+  private boolean onlyIpAddresses = true;
   private boolean onlyLists = true;
 
   /// Whether any cell is a three-digit integer.
-  private boolean hundreds;
+  private boolean hasThreeDigitInteger;
 
   /// The number of three-digit groups in each cell, as in `555.123.456`. It is 0 before the first
   /// cell, and -1 if the cells differ or have another form.
-  private int triples;
+  private int digitGroupCount;
 
   NumberSurvey(String separator) {
     this.separator = separator;
@@ -58,8 +58,8 @@ final class NumberSurvey {
     String comma = Cells.number(cell, ',');
     CellType pointType = Cells.typeOfNumber(point);
     CellType commaType = Cells.typeOfNumber(comma);
-    withPoint = withPoint.and(pointType);
-    withComma = withComma.and(commaType);
+    typeIfPointIsMark = typeIfPointIsMark.commonType(pointType);
+    typeIfCommaIsMark = typeIfCommaIsMark.commonType(commaType);
     if (!pointType.numeric() && !commaType.numeric()) {
       return false;
     }
@@ -77,15 +77,16 @@ final class NumberSurvey {
     infinite |= Cells.isInfinite(cell);
     plus |= cell.charAt(0) == '+';
     minus |= cell.charAt(0) == '-' || cell.charAt(0) == '−';
-    onlyAddresses = onlyAddresses && cell.matches("\\d+(?:\\.\\d+){3}");
+    onlyIpAddresses = onlyIpAddresses && cell.matches("\\d+(?:\\.\\d+){3}");
     onlyLists =
         onlyLists
             && (cell.length() == 1
                 || (cell.matches("[1-9],\\d") && cell.charAt(0) < cell.charAt(2)));
-    hundreds |= pointType == CellType.BIGINT && cell.length() == 3 && cell.charAt(0) != '-';
-    if (triples >= 0) {
+    hasThreeDigitInteger |=
+        pointType == CellType.BIGINT && cell.length() == 3 && cell.charAt(0) != '-';
+    if (digitGroupCount >= 0) {
       int count = cell.matches("\\d{3}(?:\\D\\d{3})+") ? (cell.length() + 1) / 4 : -1;
-      triples = triples == 0 || triples == count ? count : -1;
+      digitGroupCount = digitGroupCount == 0 || digitGroupCount == count ? count : -1;
     }
     return true;
   }
@@ -93,13 +94,13 @@ final class NumberSurvey {
   /// Returns a reason to treat these integers as codes, such as telephone numbers, addresses or
   /// lists. This applies only if nothing in the column indicates a quantity.
   Optional<String> reasonToKeepAsText() {
-    if (withPoint == CellType.DOUBLE || withComma == CellType.DOUBLE) {
+    if (typeIfPointIsMark == CellType.DOUBLE || typeIfCommaIsMark == CellType.DOUBLE) {
       return Optional.empty();
     }
     if (plus && !minus) {
       return Optional.of("a + may belong to a code");
     }
-    return onlyAddresses || triples > 0
+    return onlyIpAddresses || digitGroupCount > 0
         ? Optional.of("its groups of digits may be codes")
         : Optional.empty();
   }
@@ -107,10 +108,11 @@ final class NumberSurvey {
   /// Returns the decimal mark if only one fits all cells. A comma is not accepted in a
   /// comma-separated file, where `"1,3"` may be a list.
   Optional<Character> provenMark() {
-    if (withPoint.numeric() == withComma.numeric() || reasonToKeepAsText().isPresent()) {
+    if (typeIfPointIsMark.numeric() == typeIfCommaIsMark.numeric()
+        || reasonToKeepAsText().isPresent()) {
       return Optional.empty();
     }
-    if (withPoint.numeric()) {
+    if (typeIfPointIsMark.numeric()) {
       return Optional.of('.');
     }
     return separator.equals(",") ? Optional.empty() : Optional.of(',');
@@ -156,22 +158,25 @@ final class NumberSurvey {
     // Other columns with commas may contain lists, so also require a semicolon separator. If they
     // do look like lists, and this column has both `521` and `2,722`, the comma more likely groups
     // thousands, so ask.
-    boolean weak = others.byListsOnly() && hundreds;
+    boolean weak = others.byListsOnly() && hasThreeDigitInteger;
     return separator.equals(";") && !weak ? Optional.of(',') : Optional.empty();
   }
 
   /// Explains to the user why [#mark] could not decide.
   String question() {
     if (isUnclear()) {
-      return unclear.place() + ", whose mark may be a decimal mark or may group thousands";
+      return unclear.describeFirst() + ", whose mark may be a decimal mark or may group thousands";
     }
     return points.count() > 0
-        ? points.place() + " and " + commas.place() + ", so the decimal mark is not clear"
-        : commas.place() + ", and the comma is also the separator";
+        ? points.describeFirst()
+            + " and "
+            + commas.describeFirst()
+            + ", so the decimal mark is not clear"
+        : commas.describeFirst() + ", and the comma is also the separator";
   }
 
   CellType type(char mark) {
-    return mark == '.' ? withPoint : withComma;
+    return mark == '.' ? typeIfPointIsMark : typeIfCommaIsMark;
   }
 
   /// Whether some numbers contain thousands separators, assuming this decimal mark.

@@ -13,8 +13,8 @@ import java.util.function.Predicate;
 /// @param doubt the question to ask the user if a query reads the column, when its format is
 ///   ambiguous (see [ColumnFormat#doubt])
 record TableColumn(String name, CellType type, int files, boolean mixed, Optional<String> doubt) {
-  TableColumn and(TableColumn other) {
-    CellType both = type.and(other.type);
+  TableColumn mergedWith(TableColumn other) {
+    CellType both = type.commonType(other.type);
     boolean differ =
         type != other.type && type != CellType.UNKNOWN && other.type != CellType.UNKNOWN;
     return new TableColumn(
@@ -29,21 +29,22 @@ record TableColumn(String name, CellType type, int files, boolean mixed, Optiona
   ///
   /// @param formats the column's format in each file that has values in it, by file label
   TableColumn settled(Map<String, ColumnFormat> formats, TypeConflict.Choice choice) {
-    boolean zones = mixed && formats.values().stream().allMatch(it -> it.type().dated());
-    Predicate<ColumnFormat> changes =
-        zones
+    boolean mixesTimeZones = mixed && formats.values().stream().allMatch(it -> it.type().dated());
+    Predicate<ColumnFormat> wouldChangeValues =
+        mixesTimeZones
             ? it -> it.type() != CellType.TIMESTAMPTZ
             : it -> type == CellType.DOUBLE && it.longIntegers();
     Optional<String> question =
         formats.entrySet().stream()
-            .filter(it -> changes.test(it.getValue()))
+            .filter(it -> wouldChangeValues.test(it.getValue()))
             .findFirst()
             .map(it ->
-                (zones ? TypeConflict.ZONES : TypeConflict.DIGITS).question(it.getKey(), name));
+                (mixesTimeZones ? TypeConflict.ZONES : TypeConflict.DIGITS)
+                    .question(it.getKey(), name));
     if (question.isEmpty()) {
       return this;
     }
-    CellType common = zones ? CellType.TIMESTAMPTZ : type;
+    CellType common = mixesTimeZones ? CellType.TIMESTAMPTZ : type;
     return switch (choice) {
       case ASK -> new TableColumn(name, common, files, false, question);
       case TEXT -> new TableColumn(name, CellType.VARCHAR, files, mixed, Optional.empty());

@@ -126,9 +126,9 @@ public final class EngineMain {
     try (Statement statement = database.createStatement()) {
       if (statement.execute(sql)) {
         ResultSet rows = statement.getResultSet();
-        boolean wanted =
+        boolean returnsRows =
             sql.startsWith("DESCRIBE") || sql.startsWith("SELECT") || sql.startsWith("EXPLAIN");
-        while (rows.next() && wanted) {
+        while (rows.next() && returnsRows) {
           out.write(ROW);
           writeText(rows.getString(1));
           writeText(rows.getString(2));

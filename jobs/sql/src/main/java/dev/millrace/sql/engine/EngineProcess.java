@@ -30,7 +30,7 @@ public final class EngineProcess {
           // time.
           + " --limit-modules=java.sql";
 
-  private static final List<String> SWITCHED_OFF =
+  private static final List<String> DISABLED_SETTINGS =
       List.of(
           "autoinstall_known_extensions",
           "autoload_known_extensions",
@@ -44,7 +44,7 @@ public final class EngineProcess {
       throws IOException {
     List<String> command = new ArrayList<>(List.of(JAVA.split(" ")));
     command.addAll(List.of("-cp", "/program/lib/*", EngineMain.class.getName()));
-    SWITCHED_OFF.forEach(setting -> command.addAll(List.of(setting, "false")));
+    DISABLED_SETTINGS.forEach(setting -> command.addAll(List.of(setting, "false")));
     long memoryBytes = Math.max(ByteUnits.MIB, (limits.memoryBytes() - OVERHEAD_BYTES) * 3 / 4);
     command.addAll(List.of("memory_limit", memoryBytes + "B"));
     command.addAll(List.of("threads", Integer.toString(Math.ceilDiv(limits.milliCores(), 1000))));

@@ -102,11 +102,14 @@ final class ArrowDurations {
   /// before the length.
   private Map<List<String>, Long> read() {
     int message = follow(buffer.getInt(0) == -1 ? 2 * Integer.BYTES : Integer.BYTES);
-    addAll(slot(follow(slot(message, MESSAGE_HEADER)), SCHEMA_FIELDS), List.of(), true);
+    addAll(
+        fieldPosition(follow(fieldPosition(message, MESSAGE_HEADER)), SCHEMA_FIELDS),
+        List.of(),
+        true);
     return found;
   }
 
-  private void addAll(int slot, List<String> parent, boolean named) {
+  private void addAll(int slot, List<String> parent, boolean childrenHaveNames) {
     Objects.checkIndex(parent.size(), MAX_DEPTH);
     Set<String> taken = new HashSet<>();
     for (int i = 1; slot != 0 && i <= buffer.getInt(follow(slot)); i++) {
@@ -115,13 +118,15 @@ final class ArrowDurations {
       List<String> path =
           SqlType.child(
               parent,
-              named ? RenamedColumns.unique(name(slot(field, FIELD_NAME)), taken) : SqlType.ITEM);
-      int tag = buffer.get(slot(field, FIELD_TYPE_TAG));
+              childrenHaveNames
+                  ? RenamedColumns.unique(name(fieldPosition(field, FIELD_NAME)), taken)
+                  : SqlType.ITEM);
+      int tag = buffer.get(fieldPosition(field, FIELD_TYPE_TAG));
       if (tag == DURATION_TAG) {
-        int unit = slot(follow(slot(field, FIELD_TYPE)), DURATION_UNIT);
+        int unit = fieldPosition(follow(fieldPosition(field, FIELD_TYPE)), DURATION_UNIT);
         found.put(path, UNITS_PER_SECOND.get(unit == 0 ? 1 : buffer.getShort(unit)));
       }
-      addAll(slot(field, FIELD_CHILDREN), path, tag == STRUCT_TAG);
+      addAll(fieldPosition(field, FIELD_CHILDREN), path, tag == STRUCT_TAG);
     }
   }
 
@@ -140,7 +145,7 @@ final class ArrowDurations {
 
   /// Returns the position of a field in a FlatBuffer table, or 0 if the field has its default
   /// value.
-  private int slot(int table, int index) {
+  private int fieldPosition(int table, int index) {
     int offsets = table - buffer.getInt(table);
     int entry = Short.BYTES * (index + 2);
     int offset = entry < buffer.getChar(offsets) ? buffer.getChar(offsets + entry) : 0;

@@ -146,7 +146,9 @@ final class DeltaLog {
   private boolean applies(
       String root, List<Source> files, Snapshot snapshot, boolean wholeHistory) {
     StoredName name = table.name();
-    if ((!wholeHistory && !name.meansInputs() && root.startsWith(name.labelHead() + name.folder()))
+    if ((!wholeHistory
+            && !name.meansInputs()
+            && root.startsWith(name.labelPrefix() + name.folder()))
         || files.stream()
             .anyMatch(file ->
                 !isData(file)
@@ -175,7 +177,7 @@ final class DeltaLog {
   /// @param part the folder within the table that the query refers to
   private void keepLiveFiles(String root, Snapshot snapshot, String part, List<Source> files) {
     requireSupported(root, snapshot);
-    declare(root, snapshot.schema(), snapshot.metadata().path("partitionColumns"));
+    addSchemaColumns(root, snapshot.schema(), snapshot.metadata().path("partitionColumns"));
     files.removeIf(
         file -> file.name().startsWith(root) && !snapshot.live().containsKey(file.name()));
     Set<String> present = files.stream().map(Source::name).collect(Collectors.toSet());
@@ -228,7 +230,7 @@ final class DeltaLog {
 
   /// Extends the query `rows` with NULL columns for those that were added to the schema after the
   /// files were written.
-  String completed(String rows, Engine engine) throws IOException {
+  String withMissingColumns(String rows, Engine engine) throws IOException {
     var cells = new StringJoiner(", ").add("*");
     if (!columns.isEmpty()) {
       List<Column> present = engine.describe("(" + rows + ")");
@@ -242,19 +244,19 @@ final class DeltaLog {
   }
 
   /// Returns a query that has the schema's columns and one extra column, but no rows.
-  String withoutRows(String furtherCell) {
+  String withoutRows(String extraColumn) {
     var cells = new StringJoiner(", ");
     for (Map<String, String> types : List.of(columns, partitions)) {
       types.forEach((name, type) -> cells.add(nullCell(name, type)));
     }
-    return "SELECT " + cells.add(furtherCell) + " LIMIT 0";
+    return "SELECT " + cells.add(extraColumn) + " LIMIT 0";
   }
 
   private static String nullCell(String name, String type) {
     return "NULL::" + type + " AS " + SqlQuotes.identifier(name);
   }
 
-  private void declare(String root, JsonNode schema, JsonNode partitionColumns) {
+  private void addSchemaColumns(String root, JsonNode schema, JsonNode partitionColumns) {
     Set<String> partitioned = new HashSet<>();
     partitionColumns.forEach(name -> partitioned.add(name.asText()));
     for (JsonNode field : schema.path("fields")) {

@@ -60,7 +60,7 @@ final class EngineErrors {
           "Out of Memory Error: failed to offload data block|(?:(?:IO|FATAL|TransactionContext) Error: (?:Could not|Cannot|Failed to) .*: )?No space left on device");
 
   /// The start of a Binder Error about types, up to the first of the types that it lists.
-  private static final String TYPES =
+  private static final String TYPE_ERROR =
       "Binder Error: (?:No function matches|Could not choose a best candidate|Cannot (?:compare|mix|combine|deduce|create a list)|Unsupported|Mismatched).*";
 
   private static final List<Map.Entry<Pattern, String>> REMEDIES =
@@ -69,16 +69,16 @@ final class EngineErrors {
               "Permission Error|IO Error: No files found",
               "a query can only read stored files given in full as 'mr://BUCKET/KEY', and local files whose paths appear literally in a 'millrace sql' query"),
           remedy(
-              "[\\w ]+ Error: [\\w ]*negative intervals|" + TYPES + "\\(INTERVAL\\)",
+              "[\\w ]+ Error: [\\w ]*negative intervals|" + TYPE_ERROR + "\\(INTERVAL\\)",
               "epoch(COLUMN) gives the seconds of an interval"),
           remedy(
-              TYPES + "TIMESTAMPTZ_NS",
+              TYPE_ERROR + "TIMESTAMPTZ_NS",
               "few functions accept nanoseconds with a time zone, so write COLUMN::timestamptz"),
           remedy(
               "(?:Missing Extension|Extension Autoloading) Error|[\\w ]+ Error: [\\w ]* extension|Catalog Error: .* is not in the catalog, but it exists in the \\w+ extension",
               "extensions can't be loaded here"),
           remedy(
-              TYPES + "VARCHAR",
+              TYPE_ERROR + "VARCHAR",
               "if a column is text, \"describe 'mr://BUCKET/KEY'\" says why, and try_cast(COLUMN as double) gives its numbers; decimal commas need replace(COLUMN, ',', '.') first"));
 
   private EngineErrors() {}
@@ -119,10 +119,11 @@ final class EngineErrors {
     // Drop the text after the first empty line. It quotes the statement, including the SQL that
     // Millrace wrapped around the query.
     String whole = message.split("\\n\\n|\\nLINE \\d", 2)[0].strip().replaceAll("\\s+", " ");
-    boolean own = whole.startsWith(INVALID_INPUT + SqlQuotes.QUESTION);
+    boolean isMillraceQuestion = whole.startsWith(INVALID_INPUT + SqlQuotes.QUESTION);
     String reason =
-        Text.printable(own ? whole.replaceFirst(SqlQuotes.QUESTION, "") : whole, MAX_CHARS);
-    if (own && reason.contains("--answer")) {
+        Text.printable(
+            isMillraceQuestion ? whole.replaceFirst(SqlQuotes.QUESTION, "") : whole, MAX_CHARS);
+    if (isMillraceQuestion && reason.contains("--answer")) {
       return new MillraceException(ErrorCode.BAD_INPUT, reason.substring(INVALID_INPUT.length()))
           .with(ErrorInfo.REASON, "question");
     }
@@ -132,10 +133,10 @@ final class EngineErrors {
             .map(mistake -> mistake.getKey().matcher(reason).replaceFirst(mistake.getValue()))
             .findFirst()
             .orElseGet(() -> reason + ": " + remedy(message));
-    Optional<QueryPosition> place = place(message, sql);
+    Optional<QueryPosition> position = place(message, sql);
     return new MillraceException(
-            ErrorCode.BAD_INPUT, "sql: " + place.map(it -> it + ": ").orElse("") + words)
-        .withDetails(place.map(QueryPosition::details).orElse(Map.of()))
+            ErrorCode.BAD_INPUT, "sql: " + position.map(it -> it + ": ").orElse("") + words)
+        .withDetails(position.map(QueryPosition::details).orElse(Map.of()))
         .with(ErrorInfo.REASON, "sql-error");
   }
 

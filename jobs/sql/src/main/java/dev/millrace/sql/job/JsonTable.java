@@ -77,7 +77,7 @@ final class JsonTable {
   private final List<List<String>> headers = new ArrayList<>();
 
   /// Whether some values have no common type, which may be because the files differ.
-  private boolean mixed;
+  private boolean hasMixedTypes;
 
   /// @param scratch the prefix for the names of this table's scratch files
   JsonTable(Engine engine, String scratch, TypeConflict.Choice choice) {
@@ -146,15 +146,15 @@ final class JsonTable {
   ///   file
   List<TablePart> parts(Optional<String> pathColumn, Consumer<String> notes) throws IOException {
     List<String> all = List.copyOf(paths.keySet());
-    List<String> said = new ArrayList<>();
-    TablePart whole = part(all, pathColumn, said::add);
-    if (!mixed || all.size() == 1) {
-      said.forEach(notes);
+    List<String> pendingNotes = new ArrayList<>();
+    TablePart whole = part(all, pathColumn, pendingNotes::add);
+    if (!hasMixedTypes || all.size() == 1) {
+      pendingNotes.forEach(notes);
       return List.of(whole);
     }
     Map<Map<List<String>, String>, List<String>> byKinds = new LinkedHashMap<>();
     for (String file : all) {
-      String call = call(List.of(file), Optional.empty(), "");
+      String call = readJsonCall(List.of(file), Optional.empty(), "");
       List<Column> columns = new ArrayList<>();
       for (Column column : engine.describe(call)) {
         columns.add(
@@ -189,22 +189,22 @@ final class JsonTable {
   private TablePart part(List<String> files, Optional<String> pathColumn, Consumer<String> notes)
       throws IOException {
     String first = paths.getOrDefault(files.getFirst(), "").replace(StoredName.RELATIVE, "");
-    List<Column> columns = engine.describe(call(files, Optional.empty(), ""));
+    List<Column> columns = engine.describe(readJsonCall(files, Optional.empty(), ""));
     SqlType rows = SqlType.ofRows(columns);
     headers.add(columns.stream().map(Column::name).toList());
-    mixed |=
+    hasMixedTypes |=
         rows.kinds().containsValue("JSON")
             || columns.stream().anyMatch(it -> isoFindings(it, files).size() > 1);
     Set<List<String>> rounded =
-        choice == TypeConflict.Choice.CONVERT ? Set.of() : rounded(files, rows);
+        choice == TypeConflict.Choice.CONVERT ? Set.of() : pathsLosingDigits(files, rows);
     boolean asText = choice == TypeConflict.Choice.TEXT && !rounded.isEmpty();
-    String call = call(files, pathColumn, asText ? declared(rows, rounded) : "");
-    SqlType.Rewrite asking =
+    String call = readJsonCall(files, pathColumn, asText ? declared(rows, rounded) : "");
+    SqlType.Rewrite askIfRounded =
         (path, _, value) ->
             rounded.contains(path) && !asText
                 ? TablePart.valueOrQuestion(
                     value + " IS NOT NULL",
-                    TypeConflict.DIGITS.question(first, SqlType.shown(path)),
+                    TypeConflict.DIGITS.question(first, SqlType.formatPath(path)),
                     value)
                 : value;
     var cells = new StringJoiner(", ");
@@ -214,13 +214,13 @@ final class JsonTable {
                   .rewritten(
                       SqlType.child(List.of(), column.name()),
                       cell(column, files, call, notes),
-                      asking)
+                      askIfRounded)
               + " AS "
               + SqlQuotes.identifier(column.name()));
     }
     pathColumn
         .map(SqlQuotes::identifier)
-        .ifPresent(name -> cells.add(original(name) + " AS " + name));
+        .ifPresent(name -> cells.add(originalPathExpression(name) + " AS " + name));
     return new TablePart(
         first,
         "SELECT " + cells + " FROM " + call,
@@ -229,7 +229,7 @@ final class JsonTable {
 
   /// Returns the paths at which DuckDB has inferred DOUBLE for integers that a DOUBLE can't hold
   /// exactly.
-  private Set<List<String>> rounded(List<String> files, SqlType rows) throws IOException {
+  private Set<List<String>> pathsLosingDigits(List<String> files, SqlType rows) throws IOException {
     Map<List<String>, String> kinds = rows.kinds();
     kinds.values().removeIf(kind -> !kind.equals("DOUBLE"));
     List<List<String>> doubles = List.copyOf(kinds.keySet());
@@ -244,7 +244,8 @@ final class JsonTable {
     var found =
         engine.pairs(
             "SELECT unnest([%s])::VARCHAR, '' FROM %s"
-                .formatted(tests, call(files, Optional.empty(), declared(rows, kinds.keySet()))));
+                .formatted(
+                    tests, readJsonCall(files, Optional.empty(), declared(rows, kinds.keySet()))));
     return IntStream.range(0, doubles.size())
         .filter(i -> found.get(i).getKey().equals("true"))
         .mapToObj(doubles::get)
@@ -258,7 +259,7 @@ final class JsonTable {
     return ", records = %s, columns = {%s}".formatted(records, rows.declaration(texts));
   }
 
-  private String call(List<String> files, Optional<String> pathColumn, String columns) {
+  private String readJsonCall(List<String> files, Optional<String> pathColumn, String columns) {
     return TableViews.call(
         "read_json",
         files,
@@ -279,7 +280,7 @@ final class JsonTable {
         .collect(toSet());
   }
 
-  private String original(String path) {
+  private String originalPathExpression(String path) {
     var cases = new StringBuilder();
     paths.forEach((read, stored) -> {
       if (!read.equals(stored)) {
@@ -300,7 +301,7 @@ final class JsonTable {
     }
     if (hasIsoTexts(column, files)) {
       String type = typeOfTimes(name, call);
-      mixed |= type.equals("VARCHAR");
+      hasMixedTypes |= type.equals("VARCHAR");
       notes.accept(
           "column "
               + column.name()
@@ -311,12 +312,12 @@ final class JsonTable {
     }
     // DuckDB reads 25-03-26 as a date in the year 25, so reject years below 100. The exception is
     // 0001-01-01, which programs write to mean "never".
-    String doubt =
+    String errorMessage =
         "column %s has years of two digits: give their order, as in read_json('mr://…', dateformat = '%%d-%%m-%%y')"
             .formatted(column.name());
     return column.type().matches("DATE|TIMESTAMP[A-Z ]*")
         ? "CASE WHEN %1$s::DATE BETWEEN '0001-01-02' AND '0099-12-31' THEN error(%2$s) ELSE %1$s END"
-            .formatted(name, SqlQuotes.string(doubt))
+            .formatted(name, SqlQuotes.string(errorMessage))
         : name;
   }
 

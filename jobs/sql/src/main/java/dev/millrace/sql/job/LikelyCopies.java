@@ -20,7 +20,7 @@ final class LikelyCopies {
 
   /// Matches backup markers in file names, and the extensions of formats that a file may have been
   /// converted to.
-  private static final Pattern SAME_ROWS =
+  private static final Pattern COPY_MARKER =
       Pattern.compile(
           "(?i)^copy of |(?:[._]| - | |-)(?:bak|bkp?|backup|copy|kopie|copie)(?:[-_. ]?\\(?\\d[-\\d]*\\)?)?(?=\\.|$)"
               + "|\\.(?:old|orig|save|prev|[ct]sv|xlsx|jsonl?|ndjson|parquet|gz|zst|bz2)(?=\\.|$)");
@@ -42,7 +42,7 @@ final class LikelyCopies {
         Comparator.comparingInt((Source it) -> it.name().length())
             .thenComparing(it -> !TableFile.isTable(it.name()));
     for (Source file : files.stream().sorted(originalsFirst).toList()) {
-      Source sameStem = byStem.putIfAbsent(without(SAME_ROWS, file), file);
+      Source sameStem = byStem.putIfAbsent(without(COPY_MARKER, file), file);
       Source unnumbered = byName.putIfAbsent(without(NUMBERED, file), file);
       if (sameStem != null) {
         originals.put(file.name(), sameStem.name());

@@ -35,7 +35,8 @@ final class ParquetTable {
   private final Engine engine;
   private final TableFiles table;
   private final RenamedColumns renamed;
-  private final Map<Map<List<String>, String>, List<Member>> byKinds = new LinkedHashMap<>();
+  private final Map<Map<List<String>, String>, List<Member>> filesByColumnTypes =
+      new LinkedHashMap<>();
 
   ParquetTable(Engine engine, TableFiles table, RenamedColumns renamed) {
     this.renamed = renamed;
@@ -49,14 +50,15 @@ final class ParquetTable {
     for (List<Source> alike : bySchema(files)) {
       SqlType rows =
           SqlType.ofRows(
-              engine.describe(call(Stream.of(alike.getFirst().name()), Optional.empty())));
+              engine.describe(
+                  readParquetCall(Stream.of(alike.getFirst().name()), Optional.empty())));
       checkSchema(alike.getFirst(), rows);
       for (Source file : alike) {
         var member = new Member(file.name(), new HashMap<>(ArrowDurations.of(file)));
         Map<List<String>, String> kinds = rows.kinds();
         member.durations().keySet().removeIf(path -> !"BIGINT".equals(kinds.get(path)));
         member.durations().forEach((path, units) -> kinds.put(path, units + " per second"));
-        byKinds.computeIfAbsent(kinds, _ -> new ArrayList<>()).add(member);
+        filesByColumnTypes.computeIfAbsent(kinds, _ -> new ArrayList<>()).add(member);
         columns.put(file.name(), rows.children().keySet());
       }
     }
@@ -125,16 +127,16 @@ final class ParquetTable {
   ///   file
   List<TablePart> parts(Optional<String> pathColumn) throws IOException {
     List<TablePart> parts = new ArrayList<>();
-    for (List<Member> group : TablePart.groups(byKinds)) {
+    for (List<Member> group : TablePart.groups(filesByColumnTypes)) {
       String file = group.getFirst().label();
-      String call = call(group.stream().map(Member::label).sorted(), pathColumn);
+      String call = readParquetCall(group.stream().map(Member::label).sorted(), pathColumn);
       Map<List<String>, Long> units = new HashMap<>();
       group.forEach(member -> units.putAll(member.durations()));
       String cells =
           units.isEmpty()
               ? "*"
               : SqlType.ofRows(engine.describe(call))
-                  .cells((path, _, value) ->
+                  .selectList((path, _, value) ->
                       units.containsKey(path)
                           ? duration(file, path, value, units.get(path))
                           : value);
@@ -148,7 +150,7 @@ final class ParquetTable {
   }
 
   private String duration(String file, List<String> path, String value, long perSecond) {
-    Optional<String> answer = table.answers().to(Answers.Question.DURATIONS, file);
+    Optional<String> answer = table.answers().answerFor(Answers.Question.DURATIONS, file);
     if (answer.equals(Optional.of("seconds"))) {
       return "(" + value + " / " + perSecond + ")";
     }
@@ -156,18 +158,18 @@ final class ParquetTable {
         .notes()
         .accept(
             "%s: column %s has durations, which are read as intervals: epoch() gives their seconds, and Parquet or Python gets only their whole milliseconds"
-                .formatted(table.name().text(), SqlType.shown(path)));
+                .formatted(table.name().text(), SqlType.formatPath(path)));
     if (perSecond <= MICROS_PER_SECOND) {
       return "to_microseconds(%s * %s)".formatted(value, MICROS_PER_SECOND / perSecond);
     }
     return TablePart.valueOrQuestion(
         answer.isEmpty() ? value + " % 1000 <> 0" : "false",
         "%s: column %s: an interval can't hold its nanoseconds: add --answer durations=seconds (read numbers) or durations=intervals (cut them)"
-            .formatted(file, SqlType.shown(path)),
+            .formatted(file, SqlType.formatPath(path)),
         "to_microseconds(" + value + " // 1000)");
   }
 
-  private static String call(Stream<String> labels, Optional<String> pathColumn) {
+  private static String readParquetCall(Stream<String> labels, Optional<String> pathColumn) {
     return TableViews.call("read_parquet", labels.map(StoredName::path).toList(), pathColumn, "");
   }
 }

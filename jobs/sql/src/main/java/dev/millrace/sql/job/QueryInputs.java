@@ -33,13 +33,13 @@ final class QueryInputs {
   private final Map<String, String> heads = new ConcurrentHashMap<>();
   private final AtomicLong readBytes = new AtomicLong();
   private final PieceInput piece;
-  private final Runnable check;
+  private final Runnable cancellationCheck;
 
-  QueryInputs(PieceInput piece, Runnable check) {
+  QueryInputs(PieceInput piece, Runnable cancellationCheck) {
     this.piece = piece;
-    this.check = check;
+    this.cancellationCheck = cancellationCheck;
     for (Segment segment : piece.segments()) {
-      check.run();
+      cancellationCheck.run();
       byLabel.put(segment.label(), new Input(segment.label(), piece.file(segment)));
     }
   }
@@ -71,7 +71,7 @@ final class QueryInputs {
   }
 
   private Stream<Input> select(StoredName name) {
-    Set<String> leftOut = resultsLeftOut(name);
+    Set<String> leftOut = excludedAnalysisResults(name);
     return matching(name).filter(file -> !leftOut.contains(file.name()));
   }
 
@@ -82,18 +82,18 @@ final class QueryInputs {
   /// Returns the sorted labels of the files that a name matches but that were written by `millrace
   /// analyse`. Such results are excluded if the name also matches other files, because they repeat
   /// the rows of the analysed recordings.
-  Set<String> resultsLeftOut(StoredName name) {
+  Set<String> excludedAnalysisResults(StoredName name) {
     List<String> labels = matching(name).map(Input::name).toList();
     Set<String> results = new TreeSet<>();
-    boolean others = false;
+    boolean hasOtherFiles = false;
     for (String label : labels) {
       if (name.findsUnnamed(label) && AnalysisResults.includes(label, this::head)) {
         results.add(label);
       } else {
-        others |= !name.findsTemporary(label);
+        hasOtherFiles |= !name.findsTemporary(label);
       }
     }
-    return others ? results : Set.of();
+    return hasOtherFiles ? results : Set.of();
   }
 
   private String head(String label) {
@@ -110,7 +110,7 @@ final class QueryInputs {
 
   /// Returns the files to expose in the sandbox for the engine to open directly, keyed by bucket
   /// and key.
-  Map<String, StoredFile> shown(QueryText query) {
+  Map<String, StoredFile> filesForEngine(QueryText query) {
     Map<String, StoredFile> files = new HashMap<>();
     Stream.of(
             byLabel.values().stream()
@@ -156,7 +156,7 @@ final class QueryInputs {
 
     @Override
     public int read(long position, byte[] target, int offset, int length) {
-      check.run();
+      cancellationCheck.run();
       int count = Math.clamp(sizeBytes() - position, 0, length);
       if (count > 0) {
         var bytes = new ByteArrayOutputStream(count);

@@ -50,7 +50,7 @@ final class QueryRun {
       for (Parameter parameter : query.parameters()) {
         engine.bind(parameter);
       }
-      while (!tries(result)) {
+      while (!tryCompute(result)) {
         engine.execute("ROLLBACK");
       }
     } catch (Engine.Failure e) {
@@ -66,7 +66,7 @@ final class QueryRun {
 
   /// Attempts the query once. Returns false if it failed but should be retried, either with
   /// `filename` visible or without sampling.
-  private boolean tries(ResultFile result) throws IOException {
+  private boolean tryCompute(ResultFile result) throws IOException {
     try {
       compute(result);
       return true;
@@ -90,9 +90,9 @@ final class QueryRun {
           "read_csv with options or a list uses DuckDB's own reader, which guesses types from the first rows: use just the file name to have Millrace check every row");
     }
     text.names().stream()
-        .map(inputs::resultsLeftOut)
+        .map(inputs::excludedAnalysisResults)
         .forEach(results ->
-            TableFiles.leftOut(results, "an analysis wrote it: specify the file to read it")
+            TableFiles.leftOutNote(results, "an analysis wrote it: specify the file to read it")
                 .ifPresent(notes::add));
     engine.execute("BEGIN");
     for (StoredName name : text.rawParquet()) {

@@ -25,13 +25,13 @@ final class RenamedColumns {
   void add(List<String> written, List<String> names) {
     Set<String> seen = new HashSet<>(Set.of(""));
     for (int i = 0; i < Math.min(written.size(), names.size()); i++) {
-      String own = written.get(i);
-      if (seen.add(own)) {
+      String nameInFile = written.get(i);
+      if (seen.add(nameInFile)) {
         sqlNames
-            .computeIfAbsent(own, _ -> new HashSet<>())
+            .computeIfAbsent(nameInFile, _ -> new HashSet<>())
             .add(names.get(i).toLowerCase(Locale.ROOT));
-        if (!own.equals(names.get(i))) {
-          columns.put(own, names.get(i));
+        if (!nameInFile.equals(names.get(i))) {
+          columns.put(nameInFile, names.get(i));
         }
       }
     }
@@ -40,10 +40,10 @@ final class RenamedColumns {
   /// Adds the fields of a struct.
   void addFields(List<String> written) {
     Set<String> taken = new HashSet<>();
-    for (String own : written) {
-      String name = unique(own, taken);
-      if (!name.equals(own)) {
-        fields.put(own, name);
+    for (String nameInFile : written) {
+      String name = unique(nameInFile, taken);
+      if (!name.equals(nameInFile)) {
+        fields.put(nameInFile, name);
       }
     }
   }
@@ -70,17 +70,17 @@ final class RenamedColumns {
   /// Reports the renamed columns, and returns the query for the table's rows. If one file has `t,
   /// T` and another has `T, t` or only `T`, their values would be mixed up, so the query raises an
   /// error when those columns are used.
-  String guarded(String table, String rows, Consumer<String> notes) {
+  String guardAmbiguousColumns(String table, String rows, Consumer<String> notes) {
     Map<String, String> mixed = new TreeMap<>();
-    columns.forEach((own, name) -> {
+    columns.forEach((nameInFile, name) -> {
       notes.accept(
           "%s: column %s is called %s, because SQL ignores case in names"
-              .formatted(table, own, name));
-      Set<String> names = sqlNames.getOrDefault(own, Set.of());
+              .formatted(table, nameInFile, name));
+      Set<String> names = sqlNames.getOrDefault(nameInFile, Set.of());
       if (names.size() > 1) {
         String message =
             "%s: column %s differs from another only in case, and not all files have both in the same order, so query the files separately"
-                .formatted(table, own);
+                .formatted(table, nameInFile);
         names.forEach(it -> mixed.put(it, message));
       }
     });

@@ -25,7 +25,7 @@ final class ResultFile {
   private static final String FORMULA = "^[-=+@\\t\\r]";
 
   /// Matches either a quoted name, or a 128-bit integer type in group 1.
-  private static final Pattern HUGE =
+  private static final Pattern HUGEINT_TYPE =
       Pattern.compile("\"[^\"]*\"|'[^']*'|\\b(U?HUGEINT)(?![\\w ])");
 
   private final Query query;
@@ -102,14 +102,15 @@ final class ResultFile {
                   .formatted(ResultTable.CELL_CHARS);
         };
     return template.replace(
-        "$", query.format() == ResultFormat.PARQUET ? exact(value, column) : value);
+        "$", query.format() == ResultFormat.PARQUET ? castHugeIntToDecimal(value, column) : value);
   }
 
   /// Casts 128-bit integers, such as sums, to DECIMAL. DuckDB would otherwise write them to Parquet
   /// as DOUBLE, which loses digits.
-  private static String exact(String value, Column column) {
+  private static String castHugeIntToDecimal(String value, Column column) {
     String type =
-        HUGE.matcher(column.type())
+        HUGEINT_TYPE
+            .matcher(column.type())
             .replaceAll(found -> found.group(1) == null ? "$0" : "DECIMAL(38, 0)");
     return type.equals(column.type()) ? value : value + "::" + type;
   }

@@ -72,7 +72,7 @@ record SqlCall(Query query, QueryText text, Optional<Subprocess.Runner> runner) 
     List<String> notes = new ArrayList<>();
     try {
       sandbox.run(
-          EngineProcess.of(inputs.shown(text), limits(sandbox.limits(context), small)),
+          EngineProcess.of(inputs.filesForEngine(text), limits(sandbox.limits(context), small)),
           (stdin, stdout) ->
               notes.addAll(
                   new QueryRun(query, text, inputs, new Engine(stdin, stdout)).writeTo(output)),

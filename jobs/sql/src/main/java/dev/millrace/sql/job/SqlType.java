@@ -100,7 +100,7 @@ record SqlType(String kind, Map<String, SqlType> children) {
   }
 
   /// Formats a path for use in a message.
-  static String shown(List<String> path) {
+  static String formatPath(List<String> path) {
     return String.join(".", path).replace("." + ITEM, ITEM);
   }
 
@@ -118,32 +118,35 @@ record SqlType(String kind, Map<String, SqlType> children) {
     });
   }
 
-  /// Formats the fields for a reader's `columns` option, declaring the paths in `texts` as VARCHAR.
-  String declaration(Set<List<String>> texts) {
+  /// Formats the fields for a reader's `columns` option, declaring the paths in `textPaths` as
+  /// VARCHAR.
+  String declaration(Set<List<String>> textPaths) {
     return joined((name, type) ->
-        SqlQuotes.string(name) + ": " + SqlQuotes.string(type.sql(child(List.of(), name), texts)));
+        SqlQuotes.string(name)
+            + ": "
+            + SqlQuotes.string(type.sql(child(List.of(), name), textPaths)));
   }
 
-  private String sql(List<String> path, Set<List<String>> texts) {
+  private String sql(List<String> path, Set<List<String>> textPaths) {
     return switch (kind) {
-      case LIST -> joined((name, item) -> item.sql(child(path, name), texts)) + "[]";
+      case LIST -> joined((name, item) -> item.sql(child(path, name), textPaths)) + "[]";
       case MAP ->
           "MAP(%s)"
               .formatted(
                   joined((_, entry) ->
                       entry.joined(
-                          (name, type) -> type.sql(child(child(path, ITEM), name), texts))));
+                          (name, type) -> type.sql(child(child(path, ITEM), name), textPaths))));
       case STRUCT ->
           "STRUCT(%s)"
               .formatted(
                   joined((name, type) ->
-                      SqlQuotes.identifier(name) + " " + type.sql(child(path, name), texts)));
-      default -> texts.contains(path) ? "VARCHAR" : kind;
+                      SqlQuotes.identifier(name) + " " + type.sql(child(path, name), textPaths)));
+      default -> textPaths.contains(path) ? "VARCHAR" : kind;
     };
   }
 
   /// Returns a select list for rows of this type, with `rewrite` applied to every value.
-  String cells(Rewrite rewrite) {
+  String selectList(Rewrite rewrite) {
     return joined((name, type) -> {
       String column = SqlQuotes.identifier(name);
       return type.rewritten(child(List.of(), name), column, rewrite) + " AS " + column;

@@ -89,17 +89,17 @@ record TableFiles(StoredName name, Answers answers, Consumer<String> notes) {
   }
 
   boolean isAnswered(String label, String value) {
-    return answers.to(Answers.Question.FILE, label).equals(Optional.of(value));
+    return answers.answerFor(Answers.Question.FILE, label).equals(Optional.of(value));
   }
 
   private List<String> leaveOut(List<Source> files, Predicate<Source> which, String why) {
     List<String> labels = files.stream().filter(which).map(Source::name).toList();
     files.removeIf(which);
-    leftOut(labels, why).ifPresent(notes);
+    leftOutNote(labels, why).ifPresent(notes);
     return labels;
   }
 
-  static Optional<String> leftOut(Collection<String> labels, String why) {
+  static Optional<String> leftOutNote(Collection<String> labels, String why) {
     return labels.stream()
         .findFirst()
         .map(first ->
@@ -136,7 +136,7 @@ record TableFiles(StoredName name, Answers answers, Consumer<String> notes) {
                         + usual.getKey()
                         + ", so it may be a different table",
                     "select files with a pattern, or %s or file=keep (combine all files)"
-                        .formatted(skipping(label)));
+                        .formatted(skipAdvice(label)));
               }
             }));
   }
@@ -151,13 +151,13 @@ record TableFiles(StoredName name, Answers answers, Consumer<String> notes) {
                 copy,
                 "it may be a copy of " + original + ", whose rows would count twice",
                 "select files with a pattern, or %s or file=keep (combine all files)"
-                    .formatted(skipping(copy)));
+                    .formatted(skipAdvice(copy)));
           }
         });
   }
 
   /// Returns the advice that tells the user how to skip a file.
-  static String skipping(String label) {
+  static String skipAdvice(String label) {
     return "add --answer "
         + FormatQuestion.quoted(KeyPaths.name(label) + ":file=skip")
         + " (leave it out)";

@@ -31,7 +31,7 @@ import java.util.function.Consumer;
 
 /// Creates a DuckDB view for each file name that a query uses as a table. Not thread-safe.
 final class TableViews {
-  private static final int NAMED_COLUMNS = 60;
+  private static final int MAX_LISTED_COLUMNS = 60;
 
   /// The column with the path of each row's file, which no view shows.
   private static final String PATH = "$path";
@@ -64,10 +64,10 @@ final class TableViews {
       Collection<? extends Source> inputs,
       boolean wantsFilename)
       throws IOException {
-    List<String> own = new ArrayList<>();
-    var choice = new TableFiles(name, answers, own::add);
-    var delta = new DeltaLog(choice, inputs, new DeltaCheckpoints(engine)::asJson);
-    List<Source> files = choice.dataFiles(found, delta);
+    List<String> tableNotes = new ArrayList<>();
+    var tableFiles = new TableFiles(name, answers, tableNotes::add);
+    var delta = new DeltaLog(tableFiles, inputs, new DeltaCheckpoints(engine)::asJson);
+    List<Source> files = tableFiles.dataFiles(found, delta);
     var folders =
         new FolderColumns(
             files.stream().map(it -> StoredName.path(it.name())).toList(), delta.partitions());
@@ -78,7 +78,8 @@ final class TableViews {
     String rows =
         files.isEmpty()
             ? delta.withoutRows("NULL::VARCHAR AS " + SqlQuotes.identifier(PATH))
-            : delta.completed(union(choice, files, path, delta.isOneTable(files)), engine);
+            : delta.withMissingColumns(
+                union(tableFiles, files, path, delta.isOneTable(files)), engine);
     if (path.isPresent()) {
       String quoted = SqlQuotes.identifier(PATH);
       Set<String> taken =
@@ -86,7 +87,9 @@ final class TableViews {
               .map(column -> column.name().toLowerCase(Locale.ROOT))
               .collect(toSet());
       var cells = new StringJoiner(", ").add("* EXCLUDE (" + quoted + ")");
-      folders.cells(quoted, taken, note -> own.add(name.text() + ": " + note)).forEach(cells::add);
+      folders
+          .cells(quoted, taken, note -> tableNotes.add(name.text() + ": " + note))
+          .forEach(cells::add);
       if (wantsFilename && !taken.contains("filename")) {
         withFilename.add(name.text());
         cells.add(label(name, quoted) + " AS filename");
@@ -95,8 +98,8 @@ final class TableViews {
     }
     String view = SqlQuotes.identifier(name.text());
     engine.execute("CREATE VIEW " + view + " AS " + rows);
-    notes.accept(name.text() + ": " + listed(engine.describe(view)));
-    own.stream().distinct().forEach(notes);
+    notes.accept(name.text() + ": " + describeColumns(engine.describe(view)));
+    tableNotes.stream().distinct().forEach(notes);
   }
 
   /// Refuses a pattern for DuckDB's own Parquet reader if it would return deleted rows. That reader
@@ -106,8 +109,8 @@ final class TableViews {
     if (name.keys().single() || DeltaNames.isInternal(name.text())) {
       return;
     }
-    var choice = new TableFiles(name, answers, _ -> {});
-    var delta = new DeltaLog(choice, inputs, new DeltaCheckpoints(engine)::asJson);
+    var tableFiles = new TableFiles(name, answers, _ -> {});
+    var delta = new DeltaLog(tableFiles, inputs, new DeltaCheckpoints(engine)::asJson);
     if (delta.currentFiles(found).size() < found.size() || delta.hasNoRows()) {
       throw new UnreadableTableException(
           name.text(),
@@ -155,7 +158,8 @@ final class TableViews {
   /// Returns the query for the rows of all files, which may have different formats.
   ///
   /// @param listed whether a Delta log confirms that the files form one table
-  private String union(TableFiles choice, List<Source> files, Optional<String> path, boolean listed)
+  private String union(
+      TableFiles tableFiles, List<Source> files, Optional<String> path, boolean listed)
       throws IOException {
     Map<FileFormat, List<Source>> byFormat = files.stream().collect(groupingBy(FileFormat::of));
     Map<String, Collection<String>> columns = new LinkedHashMap<>();
@@ -172,11 +176,11 @@ final class TableViews {
     }
     var renamed = new RenamedColumns();
     renamings.add(renamed);
-    var parquet = new ParquetTable(engine, choice, renamed);
+    var parquet = new ParquetTable(engine, tableFiles, renamed);
     columns.putAll(parquet.add(byFormat.getOrDefault(FileFormat.PARQUET, List.of())));
     if (!listed) {
-      choice.requireAlike(columns);
-      choice.requireNoCopies(files);
+      tableFiles.requireAlike(columns);
+      tableFiles.requireNoCopies(files);
     }
 
     List<TablePart> parts = new ArrayList<>();
@@ -185,16 +189,18 @@ final class TableViews {
       parts.add(
           new TablePart(
               byFormat.get(FileFormat.CSV).getFirst().name(), select, csv.ambiguousColumns()));
-      csv.notes(choice.name().text()).forEach(choice.notes());
+      csv.notes(tableFiles.name().text()).forEach(tableFiles.notes());
     }
     if (byFormat.containsKey(FileFormat.JSON)) {
-      parts.addAll(json.parts(path, choice.notes()));
+      parts.addAll(json.parts(path, tableFiles.notes()));
     }
     parts.addAll(parquet.parts(path));
     csv.forEachHeader(renamed::add);
     json.forEachHeader(renamed::add);
-    return renamed.guarded(
-        choice.name().text(), new TypeUnion(engine, choice, types).select(parts), choice.notes());
+    return renamed.guardAmbiguousColumns(
+        tableFiles.name().text(),
+        new TypeUnion(engine, tableFiles, types).select(parts),
+        tableFiles.notes());
   }
 
   private List<String> add(CsvTable table, Source file, boolean amongOthers) throws IOException {
@@ -207,7 +213,7 @@ final class TableViews {
       throw new UnreadableTableException(
           String.valueOf(e.getMessage()),
           "if it is not part of the table",
-          TableFiles.skipping(file.name()));
+          TableFiles.skipAdvice(file.name()));
     }
   }
 
@@ -224,11 +230,11 @@ final class TableViews {
             options);
   }
 
-  private static String listed(List<Column> columns) {
+  private static String describeColumns(List<Column> columns) {
     return columns.stream()
-            .limit(NAMED_COLUMNS)
+            .limit(MAX_LISTED_COLUMNS)
             .map(column -> column.name() + " " + column.type())
             .collect(joining(", "))
-        + (columns.size() > NAMED_COLUMNS ? ", and more that DESCRIBE shows" : "");
+        + (columns.size() > MAX_LISTED_COLUMNS ? ", and more that DESCRIBE shows" : "");
   }
 }

@@ -63,7 +63,8 @@ final class TypeUnion {
     String select() {
       return "SELECT %s FROM (%s)"
           .formatted(
-              rows.cells((path, _, value) -> changes.getOrDefault(path, it -> it).apply(value)),
+              rows.selectList(
+                  (path, _, value) -> changes.getOrDefault(path, it -> it).apply(value)),
               part.select());
     }
   }
@@ -90,7 +91,7 @@ final class TypeUnion {
     }
     for (List<String> path :
         members.stream().flatMap(it -> it.kinds().keySet().stream()).distinct().toList()) {
-      unite(path);
+      unifyType(path);
     }
     return union(members);
   }
@@ -105,7 +106,7 @@ final class TypeUnion {
                 union(members.subList(0, half)), union(members.subList(half, members.size())));
   }
 
-  private void unite(List<String> path) throws IOException {
+  private void unifyType(List<String> path) throws IOException {
     Map<String, List<Member>> byKind = new LinkedHashMap<>();
     for (Member member : members) {
       Optional.ofNullable(member.kinds().get(path))
@@ -125,7 +126,7 @@ final class TypeUnion {
   }
 
   private boolean isEmpty(String kind, List<Member> some, List<String> path) throws IOException {
-    if (!any(some, path, value -> value + " IS NOT NULL")) {
+    if (!anyValueMatches(some, path, value -> value + " IS NOT NULL")) {
       return true;
     }
     // A CSV column that contains only markers such as NA arrives as text, even after the file was
@@ -133,19 +134,19 @@ final class TypeUnion {
     List<Member> others =
         members.stream().filter(it -> !it.kinds().getOrDefault(path, TEXT).equals(TEXT)).toList();
     if (!kind.equals(TEXT)
-        || any(some, path, value -> "NOT " + CsvTable.isMissing(value))
-        || !any(others, path, value -> value + " IS NOT NULL")) {
+        || anyValueMatches(some, path, value -> "NOT " + CsvTable.isMissing(value))
+        || !anyValueMatches(others, path, value -> value + " IS NOT NULL")) {
       return false;
     }
     table
         .notes()
         .accept(
             "%s: column %s has only marks such as 'NA' in some files, which are read as NULL"
-                .formatted(table.name().text(), SqlType.shown(path)));
+                .formatted(table.name().text(), SqlType.formatPath(path)));
     return true;
   }
 
-  private boolean any(List<Member> some, List<String> path, UnaryOperator<String> test)
+  private boolean anyValueMatches(List<Member> some, List<String> path, UnaryOperator<String> test)
       throws IOException {
     for (Member member : some) {
       String query =
@@ -161,14 +162,14 @@ final class TypeUnion {
   private void convert(List<String> path, Map<String, List<Member>> byKind) throws IOException {
     String target = target(path, byKind);
     if (target.equals(TEXT) || target.equals("JSON")) {
-      table.notes().accept(TypeConflict.textNote(table.name().text(), SqlType.shown(path)));
+      table.notes().accept(TypeConflict.textNote(table.name().text(), SqlType.formatPath(path)));
     }
     if (target.equals("DOUBLE") && byKind.containsKey("FLOAT")) {
       table
           .notes()
           .accept(
               "%s: column %s has 32-bit floats in some files, which are widened by their decimal digits, so 36.6 stays 36.6"
-                  .formatted(table.name().text(), SqlType.shown(path)));
+                  .formatted(table.name().text(), SqlType.formatPath(path)));
     }
     byKind.remove(target);
     byKind.forEach((kind, some) ->
@@ -183,10 +184,10 @@ final class TypeUnion {
     }
     if (kinds.stream().allMatch(it -> it.matches("DATE|TIMESTAMP.*"))
         || kinds.stream().allMatch(it -> it.matches("TIME(?:[_ ].*)?"))) {
-      return ofTimes(path, byKind);
+      return commonTimeType(path, byKind);
     }
     if (kinds.stream().allMatch(it -> isNumber(it) || it.equals("BOOLEAN"))) {
-      return ofNumbers(path, byKind);
+      return commonNumericType(path, byKind);
     }
     boolean quoted =
         choice != TypeConflict.Choice.TEXT
@@ -199,7 +200,8 @@ final class TypeUnion {
     return widest(kinds.stream().map(it -> it.equals(TEXT) ? ofTexts : it).toList());
   }
 
-  private String ofTimes(List<String> path, Map<String, List<Member>> byKind) throws IOException {
+  private String commonTimeType(List<String> path, Map<String, List<Member>> byKind)
+      throws IOException {
     Set<String> kinds = byKind.keySet();
     boolean zoned = kinds.stream().anyMatch(TypeUnion::isZoned);
     if (zoned
@@ -217,10 +219,11 @@ final class TypeUnion {
     byKind.forEach((kind, some) -> (kind.endsWith(NANOS) ? fine : coarse).addAll(some));
     // pandas writes nanoseconds even for whole seconds. Microseconds reach the year 9999, and
     // DuckDB has more functions for them.
-    if (!any(fine, path, value -> "epoch_ns(" + value + ") % 1000 <> 0")) {
+    if (!anyValueMatches(fine, path, value -> "epoch_ns(" + value + ") % 1000 <> 0")) {
       return micros;
     }
-    if (choice != TypeConflict.Choice.ASK && any(coarse, path, value -> overflows(value, nanos))) {
+    if (choice != TypeConflict.Choice.ASK
+        && anyValueMatches(coarse, path, value -> overflows(value, nanos))) {
       return choice == TypeConflict.Choice.TEXT ? TEXT : micros;
     }
     return nanos;
@@ -236,7 +239,7 @@ final class TypeUnion {
 
   private boolean hasOnly(Map<String, List<Member>> byKind, List<String> path, String pattern)
       throws IOException {
-    return !any(
+    return !anyValueMatches(
         byKind.getOrDefault(TEXT, List.of()),
         path,
         value ->
@@ -244,11 +247,13 @@ final class TypeUnion {
                 .formatted(value, pattern, CsvTable.isMissing(value)));
   }
 
-  private String ofNumbers(List<String> path, Map<String, List<Member>> byKind) throws IOException {
+  private String commonNumericType(List<String> path, Map<String, List<Member>> byKind)
+      throws IOException {
     String widest = widest(byKind.keySet());
     for (var some : byKind.entrySet()) {
       if (choice != TypeConflict.Choice.ASK
-          && any(some.getValue(), path, value -> changes(value, some.getKey(), widest))) {
+          && anyValueMatches(
+              some.getValue(), path, value -> changes(value, some.getKey(), widest))) {
         return choice == TypeConflict.Choice.TEXT ? TEXT : "DOUBLE";
       }
     }
@@ -273,7 +278,7 @@ final class TypeUnion {
   private String converted(
       String value, String kind, String target, Member member, List<String> path) {
     Function<TypeConflict, String> question =
-        it -> it.question(member.part().file(), SqlType.shown(path));
+        it -> it.question(member.part().file(), SqlType.formatPath(path));
     boolean asks = choice == TypeConflict.Choice.ASK;
     String cast = cast(value, kind, target);
     if (kind.equals("BLOB")) {

@@ -12,12 +12,12 @@ import dev.millrace.program.Segment;
 /// Two scanners read a window of bytes before a line: one assumes that the window starts inside
 /// quotes, and the other outside. If they end in the same state, that state is certain. One
 /// ordinary closing quote is enough for that. Otherwise the window grows. Once it reaches
-/// [#ROW_BYTES], a scanner is trusted if it is the only one with a plausible reading, as in a table
-/// without any quotes. The task before such a boundary reads its rows from their start, so it knows
-/// the true state and verifies the boundary ([RowCheck]).
+/// [#MAX_ROW_BYTES], a scanner is trusted if it is the only one with a plausible reading, as in a
+/// table without any quotes. The task before such a boundary reads its rows from their start, so it
+/// knows the true state and verifies the boundary ([RowCheck]).
 final class CsvBoundaries {
   /// The longest row with line breaks in its cells that is guaranteed to be handled correctly.
-  static final long ROW_BYTES = ByteUnits.MIB;
+  static final long MAX_ROW_BYTES = ByteUnits.MIB;
 
   private static final long FIRST_WINDOW_BYTES = 64 * ByteUnits.KIB;
   private static final int GROWTH = 16;
@@ -51,7 +51,7 @@ final class CsvBoundaries {
             .formatted(
                 label.isEmpty() ? "input" : "'" + Text.printable(label) + "'",
                 position,
-                ByteUnits.format(ROW_BYTES)));
+                ByteUnits.format(MAX_ROW_BYTES)));
   }
 
   private static Boundary next(InputBytes input, long position) {
@@ -79,7 +79,7 @@ final class CsvBoundaries {
       if (inside.quoted() == outside.quoted()) {
         return rowFrom(input, line, inside, true);
       }
-      if (window >= ROW_BYTES && inside.plausible() != outside.plausible()) {
+      if (window >= MAX_ROW_BYTES && inside.plausible() != outside.plausible()) {
         return rowFrom(input, line, inside.plausible() ? inside : outside, false);
       }
     }
@@ -96,7 +96,7 @@ final class CsvBoundaries {
     if (!scanner.quoted()) {
       return new Boundary(line, certain);
     }
-    for (long at = line; at < line + ROW_BYTES; at++) {
+    for (long at = line; at < line + MAX_ROW_BYTES; at++) {
       int next = input.at(at);
       if (next == InputBytes.END) {
         return new Boundary(at, true);

@@ -25,7 +25,7 @@ public final class HeaderLinePrefix {
   public static final HeaderLinePrefix SAM = new HeaderLinePrefix("@", "(HD|SQ|RG|PG|CO)\t");
 
   /// Enough bytes of an input to tell its format.
-  private static final int LOOK_BYTES = 32;
+  private static final int FORMAT_PROBE_BYTES = 32;
 
   private final String prefix;
   private final byte[] prefixBytes;
@@ -60,7 +60,7 @@ public final class HeaderLinePrefix {
   }
 
   static Optional<HeaderLinePrefix> ofFormat(InputBytes input) {
-    return ofFormat(new String(input.copy(0, LOOK_BYTES), ISO_8859_1));
+    return ofFormat(new String(input.copy(0, FORMAT_PROBE_BYTES), ISO_8859_1));
   }
 
   public String prefix() {

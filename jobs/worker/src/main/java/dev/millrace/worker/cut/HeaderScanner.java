@@ -12,21 +12,21 @@ public final class HeaderScanner {
 
   private final CsvScanner rows = CsvScanner.atRow();
   private final boolean csv;
-  private int left;
+  private int linesLeft;
 
   public HeaderScanner(int lines, boolean csv) {
-    this.left = lines;
+    this.linesLeft = lines;
     this.csv = csv;
   }
 
   public boolean ended() {
-    return left == 0;
+    return linesLeft == 0;
   }
 
   /// Takes the next byte of the header.
   public void take(byte next) {
     if (csv ? rows.step(next) : next == '\n') {
-      left--;
+      linesLeft--;
     }
   }
 

@@ -39,7 +39,7 @@ public final class InputBytes {
 
   /// The byte as 0 to 255, or [#END].
   int at(long position) {
-    return hold(position) ? buffer[(int) (position - start)] & 0xff : END;
+    return load(position) ? buffer[(int) (position - start)] & 0xff : END;
   }
 
   /// Whether a position is at or past the end of the input. Reads no data.
@@ -54,7 +54,7 @@ public final class InputBytes {
   /// Copies up to `length` bytes, and fewer at the end of the input.
   byte[] copy(long from, int length) {
     ByteArrayOutputStream copy = new ByteArrayOutputStream();
-    while (copy.size() < length && hold(from + copy.size())) {
+    while (copy.size() < length && load(from + copy.size())) {
       int index = (int) (from + copy.size() - start);
       copy.write(buffer, index, Math.min(length - copy.size(), filled - index));
     }
@@ -73,7 +73,7 @@ public final class InputBytes {
   /// The position after the next `value`, or the end of the input.
   long after(char value, long from) {
     long position = from;
-    while (hold(position)) {
+    while (load(position)) {
       int found = ByteSearch.indexOf(buffer, (int) (position - start), filled, value);
       if (found < filled) {
         return start + found + 1;
@@ -110,12 +110,12 @@ public final class InputBytes {
     }
   }
 
-  private boolean holds(long position) {
+  private boolean isBuffered(long position) {
     return position >= start && position < start + filled;
   }
 
-  private boolean hold(long position) {
-    if (holds(position)) {
+  private boolean load(long position) {
+    if (isBuffered(position)) {
       return true;
     }
     long frame = position - position % Limits.FRAME_BYTES;
@@ -123,7 +123,7 @@ public final class InputBytes {
       start = frame;
       filled = 0;
     }
-    while (!holds(position)) {
+    while (!isBuffered(position)) {
       int n = input.readInput(segment, start + filled, buffer, filled, Limits.FRAME_BYTES - filled);
       if (n == 0) {
         return false;

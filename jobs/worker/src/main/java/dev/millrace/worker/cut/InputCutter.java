@@ -122,14 +122,14 @@ public final class InputCutter {
   public InputSlice slice(PieceInput input, Segment segment, TaskContext context) {
     InputBytes bytes = new InputBytes(input, segment, context.buffer());
     if (cut.unit() == Cut.Unit.BYTES || cut.unit() == Cut.Unit.WHOLE) {
-      boolean alone = cut.unit() == Cut.Unit.WHOLE;
+      boolean needsOwnRun = cut.unit() == Cut.Unit.WHOLE;
       return new InputSlice(
           segment,
           0,
           Optional.empty(),
           false,
-          alone,
-          alone || segment.lengthBytes() > 0,
+          needsOwnRun,
+          needsOwnRun || segment.lengthBytes() > 0,
           Optional.empty());
     }
     if (!(split() instanceof Split.Bytes)) {
@@ -177,46 +177,47 @@ public final class InputCutter {
   private InputSlice slice(Segment segment, InputBytes bytes, InputKind kind) {
     return switch (kind) {
       case LINES ->
-          moved(
+          alignedPortion(
               segment,
               bytes,
               kind,
               cut.unit() == Cut.Unit.RECORDS ? records : RecordBoundaries.LINES);
-      case FASTA -> moved(segment, bytes, kind, FASTA);
-      case FASTQ -> moved(segment, bytes, kind, FASTQ);
-      case SDF -> moved(segment, bytes, kind, SDF);
-      case VCF, SAM -> moved(segment, bytes, kind, RecordBoundaries.LINES);
+      case FASTA -> alignedPortion(segment, bytes, kind, FASTA);
+      case FASTQ -> alignedPortion(segment, bytes, kind, FASTQ);
+      case SDF -> alignedPortion(segment, bytes, kind, SDF);
+      case VCF, SAM -> alignedPortion(segment, bytes, kind, RecordBoundaries.LINES);
       case CSV -> rows(segment, bytes);
       case ONE_RECORD, DOCUMENT, WIDE_TEXT, COMPRESSED, ARCHIVE, BINARY ->
           uncut(segment, bytes, kind);
     };
   }
 
-  private InputSlice moved(
+  private InputSlice alignedPortion(
       Segment segment, InputBytes bytes, InputKind kind, RecordBoundaries boundaries) {
-    return ofText(boundaries.move(segment, bytes), bytes, Optional.of(kind), Optional.empty());
+    return ofText(
+        boundaries.alignToRecords(segment, bytes), bytes, Optional.of(kind), Optional.empty());
   }
 
   private InputSlice rows(Segment segment, InputBytes bytes) {
     CsvBoundaries.Rows rows = CsvBoundaries.move(segment, bytes);
-    Optional<RowCheck> check =
+    Optional<RowCheck> rowCheck =
         rows.certain()
             ? Optional.empty()
             : Optional.of(new RowCheck(rows.segment(), cut.unit() == Cut.Unit.AUTO));
-    return ofText(rows.segment(), bytes, Optional.of(InputKind.CSV), check);
+    return ofText(rows.segment(), bytes, Optional.of(InputKind.CSV), rowCheck);
   }
 
   private InputSlice ofText(
-      Segment records, InputBytes bytes, Optional<InputKind> kind, Optional<RowCheck> check) {
+      Segment records, InputBytes bytes, Optional<InputKind> kind, Optional<RowCheck> rowCheck) {
     Segment segment =
         linePrefix.isPresent() && cut.unit() != Cut.Unit.RECORDS
-            ? linePrefix.get().unmarkedLines().move(records, bytes)
+            ? linePrefix.get().unmarkedLines().alignToRecords(records, bytes)
             : records;
     int header = headerBytes(segment, bytes, kind);
     boolean headed = cut.headerLines() > 0 || header > 0;
     boolean hasRecords = segment.lengthBytes() > Math.max(0, header - segment.offset());
     boolean onlyHeader = headed && segment.offset() == 0 && bytes.at(header) == InputBytes.END;
-    return new InputSlice(segment, header, kind, true, headed, hasRecords || onlyHeader, check);
+    return new InputSlice(segment, header, kind, true, headed, hasRecords || onlyHeader, rowCheck);
   }
 
   private int headerBytes(Segment segment, InputBytes bytes, Optional<InputKind> kind) {

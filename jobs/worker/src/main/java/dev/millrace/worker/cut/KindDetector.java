@@ -46,7 +46,7 @@ final class KindDetector {
 
   /// Input that isn't pure ASCII counts as binary if more than one byte in this many is a control
   /// character. In random data, it is one in ten.
-  private static final int CONTROL_SHARE = 25;
+  private static final int BYTES_PER_CONTROL_CHARACTER = 25;
 
   private static final String SEPARATORS = ",;\t|";
   private static final int ROWS = 50;
@@ -62,12 +62,13 @@ final class KindDetector {
     return ARCHIVE.matcher(magic).lookingAt() ? Optional.of(InputKind.ARCHIVE) : Optional.empty();
   }
 
-  /// @param tables whether to spend the time to distinguish a table from plain lines
-  static InputKind of(InputBytes input, boolean tables) {
-    return compression(input).orElseGet(() -> of(input.label(), input.copy(0, HEAD_BYTES), tables));
+  /// @param detectTables whether to spend the time to distinguish a table from plain lines
+  static InputKind of(InputBytes input, boolean detectTables) {
+    return compression(input)
+        .orElseGet(() -> of(input.label(), input.copy(0, HEAD_BYTES), detectTables));
   }
 
-  private static InputKind of(String label, byte[] bytes, boolean tables) {
+  private static InputKind of(String label, byte[] bytes, boolean detectTables) {
     String head = new String(bytes, ISO_8859_1);
     Optional<HeaderLinePrefix> format = HeaderLinePrefix.ofFormat(head);
     if (WIDE_TEXT.matcher(head).lookingAt()) {
@@ -89,7 +90,7 @@ final class KindDetector {
     } else if (head.contains("\nM  END") && head.contains("\n$$$$")) {
       return InputKind.SDF;
     }
-    return tables && isTable(bytes) ? InputKind.CSV : InputKind.LINES;
+    return detectTables && isTable(bytes) ? InputKind.CSV : InputKind.LINES;
   }
 
   /// Whether a table appears to escape quotes with backslashes, which is the case if its first CSV
@@ -118,7 +119,7 @@ final class KindDetector {
       ascii &= next > 0;
       controls += next > 0 && next < ' ' && (next < '\b' || next > '\r') && next != 0x1b ? 1 : 0;
     }
-    return !ascii && controls * CONTROL_SHARE > head.length;
+    return !ascii && controls * BYTES_PER_CONTROL_CHARACTER > head.length;
   }
 
   /// Whether the head is valid CSV with a line break in a cell, or most of its first rows have the

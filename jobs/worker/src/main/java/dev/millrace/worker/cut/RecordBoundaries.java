@@ -36,7 +36,7 @@ public interface RecordBoundaries {
 
   /// Adjusts a segment that was cut by bytes so that it covers exactly the records that begin in
   /// it.
-  default Segment move(Segment segment, InputBytes input) {
+  default Segment alignToRecords(Segment segment, InputBytes input) {
     long end = segment.offset() + segment.lengthBytes();
     // The search stops at the segment's end, so that only one task reads through a huge record.
     long from = Math.min(end, next(input, segment.offset(), end));

@@ -17,7 +17,7 @@ public final class RowCheck {
   }
 
   /// Scans the next bytes of the range.
-  public void take(byte[] bytes, int length) {
+  public void scan(byte[] bytes, int length) {
     scanner.scan(bytes, length);
   }
 

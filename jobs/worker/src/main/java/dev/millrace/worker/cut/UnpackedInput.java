@@ -44,7 +44,7 @@ final class UnpackedInput implements PieceInput {
   private final List<Segment> segments = new ArrayList<>();
   private final byte[] skipped = new byte[Limits.FRAME_BYTES];
   private Unpacker.Reader reader = (_, _, _) -> 0;
-  private int opened = -1;
+  private int openInputIndex = -1;
   private long position;
 
   /// Detects which inputs are compressed.
@@ -62,10 +62,11 @@ final class UnpackedInput implements PieceInput {
       if (kind.isEmpty()) {
         segments.add(stored);
       } else if (kind.get() == InputKind.COMPRESSED) {
-        Packed one = new Packed(stored);
-        packed.put(stored.input(), one);
+        Packed compressed = new Packed(stored);
+        packed.put(stored.input(), compressed);
         segments.add(
-            new Segment(stored.input(), stored.label(), 0, measure ? measure(one) : UNKNOWN_BYTES));
+            new Segment(
+                stored.input(), stored.label(), 0, measure ? measure(compressed) : UNKNOWN_BYTES));
       } else {
         throw bad(
             stored,
@@ -77,15 +78,15 @@ final class UnpackedInput implements PieceInput {
   /// The decompressed size of each compressed input, by its position in the job.
   Map<Integer, Long> sizesBytes() {
     Map<Integer, Long> sizes = new LinkedHashMap<>();
-    packed.forEach((number, one) -> sizes.put(number, measure(one)));
+    packed.forEach((number, compressed) -> sizes.put(number, measure(compressed)));
     return sizes;
   }
 
-  private long measure(Packed one) {
-    if (one.sizeBytes == UNKNOWN_BYTES) {
-      seek(one, UNKNOWN_BYTES);
+  private long measure(Packed compressed) {
+    if (compressed.sizeBytes == UNKNOWN_BYTES) {
+      seek(compressed, UNKNOWN_BYTES);
     }
-    return one.sizeBytes;
+    return compressed.sizeBytes;
   }
 
   @Override
@@ -102,39 +103,39 @@ final class UnpackedInput implements PieceInput {
 
   @Override
   public int readInput(Segment segment, long at, byte[] target, int offset, int length) {
-    Packed one = packed.get(segment.input());
-    if (one == null) {
+    Packed compressed = packed.get(segment.input());
+    if (compressed == null) {
       return input.readInput(segment, at, target, offset, length);
     }
-    if (length == 0 || at >= one.sizeBytes) {
+    if (length == 0 || at >= compressed.sizeBytes) {
       return 0;
     }
-    seek(one, at);
-    return next(one, target, offset, length);
+    seek(compressed, at);
+    return next(compressed, target, offset, length);
   }
 
   /// Moves to a position in the decompressed input, or to its end if that comes first.
-  private void seek(Packed one, long to) {
-    if (opened != one.stored.input() || to < position) {
-      if (++one.passes > MAX_PASSES) {
+  private void seek(Packed compressed, long to) {
+    if (openInputIndex != compressed.stored.input() || to < position) {
+      if (++compressed.passes > MAX_PASSES) {
         throw bad(
-            one.stored,
+            compressed.stored,
             "the program needs random access, which --unpack doesn't support: decompress it with 'run decompress' first");
       }
-      reader = unpacker.open(input, one.stored, context);
-      opened = one.stored.input();
+      reader = unpacker.open(input, compressed.stored, context);
+      openInputIndex = compressed.stored.input();
       position = 0;
     }
-    while (position < Math.min(to, one.sizeBytes)) {
-      next(one, skipped, 0, (int) Math.min(skipped.length, to - position));
+    while (position < Math.min(to, compressed.sizeBytes)) {
+      next(compressed, skipped, 0, (int) Math.min(skipped.length, to - position));
     }
   }
 
-  private int next(Packed one, byte[] target, int offset, int length) {
+  private int next(Packed compressed, byte[] target, int offset, int length) {
     int n = reader.read(target, offset, length);
     position += n;
     if (n == 0) {
-      one.sizeBytes = position;
+      compressed.sizeBytes = position;
     }
     return n;
   }

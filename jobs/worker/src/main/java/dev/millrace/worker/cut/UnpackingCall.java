@@ -54,8 +54,8 @@ public record UnpackingCall(Call call, Unpacker unpacker) implements Call {
   }
 
   @Override
-  public boolean tellsOneInputFromSeveral() {
-    return call.tellsOneInputFromSeveral();
+  public boolean outputDependsOnInputCount() {
+    return call.outputDependsOnInputCount();
   }
 
   @Override

@@ -85,17 +85,18 @@ public final class CatalogTaskData implements TaskData {
 
   @Override
   public Stored input(InputPart part) {
-    return JobSources.accepted(node.catalog(), part.version(), JobSources::input).stored();
+    return JobSources.findFollowingMoves(node.catalog(), part.version(), JobSources::input)
+        .stored();
   }
 
   @Override
   public StoredVersion shipped(ObjectRef file) {
     if (StepSnapshot.includes(order.job().program(), file)) {
-      return JobSources.accepted(node.catalog(), file, JobSources::input);
+      return JobSources.findFollowingMoves(node.catalog(), file, JobSources::input);
     }
     return WithFiles.include(order.job().program(), file)
-        ? JobSources.accepted(node.catalog(), file, JobSources::with)
-        : JobSources.accepted(node.catalog(), file, JobSources::shipped);
+        ? JobSources.findFollowingMoves(node.catalog(), file, JobSources::with)
+        : JobSources.findFollowingMoves(node.catalog(), file, JobSources::shipped);
   }
 
   @Override

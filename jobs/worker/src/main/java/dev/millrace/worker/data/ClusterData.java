@@ -128,7 +128,7 @@ public final class ClusterData implements TaskData.Source {
           try {
             chunks.stream()
                 .gather(Gatherers.windowFixed(Limits.PAGE_ENTRIES))
-                .forEach(page -> ask(KeyCalls.DISCARD, permit, page));
+                .forEach(page -> callLeaderWithPermit(KeyCalls.DISCARD, permit, page));
           } catch (MillraceException e) {
             LOG.info(
                 "event=output-left version={} reason=\"{}\"", permit.version(), e.getMessage());
@@ -136,7 +136,7 @@ public final class ClusterData implements TaskData.Source {
         });
   }
 
-  private <Q, A> A ask(
+  private <Q, A> A callLeaderWithPermit(
       Procedure<KeyCalls.Permitted<Q>, A> procedure, WorkPermit permit, Q request) {
     return peers.callLeader(procedure, new KeyCalls.Permitted<>(permit, request), KeyCalls.TIMEOUT);
   }
@@ -230,39 +230,40 @@ public final class ClusterData implements TaskData.Source {
 
     @Override
     public Stored input(InputPart part) {
-      return learn(ask(KeyCalls.INPUT, permit(), (long) part.input())).stored();
+      return rememberKey(callLeaderWithPermit(KeyCalls.INPUT, permit(), (long) part.input()))
+          .stored();
     }
 
     @Override
     public StoredVersion shipped(ObjectRef file) {
-      return learn(ask(KeyCalls.SHIPPED, permit(), file));
+      return rememberKey(callLeaderWithPermit(KeyCalls.SHIPPED, permit(), file));
     }
 
     @Override
     public ListPage listBound(ListRequest request) {
-      return ask(KeyCalls.LIST_BOUND, permit(), request);
+      return callLeaderWithPermit(KeyCalls.LIST_BOUND, permit(), request);
     }
 
-    private StoredVersion learn(KeyCalls.Source source) {
+    private StoredVersion rememberKey(KeyCalls.Source source) {
       granted().dataKeys.put(source.version().stored().key(), source.key());
       return source.version();
     }
 
     @Override
     public Page<TaskResult> resultsAfter(Optional<TaskId> after) {
-      return ask(KeyCalls.RESULTS, permit(), after);
+      return callLeaderWithPermit(KeyCalls.RESULTS, permit(), after);
     }
 
     @Override
     public void keepLog(TaskLog log) {
-      TaskKeys keys = ask(KeyCalls.BEGIN_LOG, permit(), Done.DONE);
+      TaskKeys keys = callLeaderWithPermit(KeyCalls.BEGIN_LOG, permit(), Done.DONE);
       LogName name = LogName.of(order);
       WrappedKey only = keys.dataKeys().keySet().iterator().next();
       Stored stored =
           new LogObject(name, keys.permit().version(), only)
               .write(output -> transfers.write(output, new Granted(keys)), log.bytes().toArray())
               .withMetadata(log.metadata(order.attempt()));
-      ask(
+      callLeaderWithPermit(
           KeyCalls.COMMIT_LOG,
           permit(),
           new KeyCalls.WrittenLog(keys.permit(), name.task(), name.tried(), stored));

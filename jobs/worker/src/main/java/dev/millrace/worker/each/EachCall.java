@@ -33,7 +33,7 @@ import java.util.Optional;
 /// within its task.
 public final class EachCall implements Call {
   private static final Manifest NOT_STORED = Manifest.EMPTY;
-  private static final NodeId HERE = new NodeId(new Id128(0, 0));
+  private static final NodeId PLACEHOLDER_NODE = new NodeId(new Id128(0, 0));
 
   private final Program program;
   private final Call call;
@@ -73,7 +73,7 @@ public final class EachCall implements Call {
       try {
         run(new OneInput(input, segment), files(input, group), name, output, context);
       } catch (MillraceException e) {
-        throw ofOneInput(e, segment.label());
+        throw attributeToInput(e, segment.label());
       }
     }
     return Bytes.EMPTY;
@@ -88,7 +88,7 @@ public final class EachCall implements Call {
   /// Attributes a failure to one input. Bad input would normally end the whole job, but here only
   /// that input fails and the others continue. The input's name is also added to a reducer's
   /// failure, because the reducer doesn't know it.
-  private static MillraceException ofOneInput(MillraceException failure, String label) {
+  private static MillraceException attributeToInput(MillraceException failure, String label) {
     boolean badInput =
         failure.code() == ErrorCode.BAD_INPUT || failure.code() == ErrorCode.TOO_LARGE;
     if (!badInput
@@ -166,7 +166,7 @@ public final class EachCall implements Call {
         NOT_STORED,
         context.counters(),
         state,
-        HERE,
+        PLACEHOLDER_NODE,
         0,
         0,
         Optional.empty());

@@ -17,16 +17,19 @@ import java.util.function.Supplier;
 /// The task context that a program sees when `--each` runs it over a single input. It has its own
 /// counters, and puts files into that input's output folder.
 final class OneInputContext implements TaskContext {
-  private final TaskContext real;
+  private final TaskContext delegate;
   private final String folder;
   private final int task;
   private final List<Map.Entry<String, StoredFile>> inputGroup;
   private final Map<String, Long> counters = new HashMap<>();
 
   OneInputContext(
-      TaskContext real, String folder, int task, List<Map.Entry<String, StoredFile>> inputGroup) {
+      TaskContext delegate,
+      String folder,
+      int task,
+      List<Map.Entry<String, StoredFile>> inputGroup) {
     this.inputGroup = inputGroup;
-    this.real = real;
+    this.delegate = delegate;
     this.folder = folder;
     this.task = task;
   }
@@ -39,13 +42,13 @@ final class OneInputContext implements TaskContext {
   public void add(String counter, long amount) {
     counters.merge(counter, amount, Long::sum);
     if (RunNotes.isForJob(counter)) {
-      real.add(counter, amount);
+      delegate.add(counter, amount);
     }
   }
 
   @Override
   public void beginFile(String name) {
-    real.beginFile(folder + "/" + name);
+    delegate.beginFile(folder + "/" + name);
   }
 
   @Override
@@ -65,66 +68,66 @@ final class OneInputContext implements TaskContext {
 
   @Override
   public void check() {
-    real.check();
+    delegate.check();
   }
 
   @Override
   public void park() {
-    real.park();
+    delegate.park();
   }
 
   @Override
   public JobId job() {
-    return real.job();
+    return delegate.job();
   }
 
   @Override
   public void withoutSlot(Runnable wait) {
-    real.withoutSlot(wait);
+    delegate.withoutSlot(wait);
   }
 
   @Override
   public long reservedMemoryBytes() {
-    return real.reservedMemoryBytes();
+    return delegate.reservedMemoryBytes();
   }
 
   @Override
   public int limitFactor() {
-    return real.limitFactor();
+    return delegate.limitFactor();
   }
 
   @Override
   public void log(byte[] source, int offset, int length) {
-    real.log(source, offset, length);
+    delegate.log(source, offset, length);
   }
 
   @Override
-  public <T extends AutoCloseable> T kept(Class<T> type, Supplier<T> make) {
-    return real.kept(type, make);
+  public <T extends AutoCloseable> T cached(Class<T> type, Supplier<T> make) {
+    return delegate.cached(type, make);
   }
 
   @Override
   public StoredFile openWith(ObjectRef file) {
-    return real.openWith(file);
+    return delegate.openWith(file);
   }
 
   @Override
   public byte[] buffer() {
-    return real.buffer();
+    return delegate.buffer();
   }
 
   @Override
   public void runWithExternalWork(ExternalWork externalWork, Work work) throws IOException {
-    real.runWithExternalWork(externalWork, work);
+    delegate.runWithExternalWork(externalWork, work);
   }
 
   @Override
   public void whenCancelled(Consumer<MillraceException> listener) {
-    real.whenCancelled(listener);
+    delegate.whenCancelled(listener);
   }
 
   @Override
   public void giveUp(MillraceException why) {
-    real.giveUp(why);
+    delegate.giveUp(why);
   }
 }

@@ -34,7 +34,7 @@ final class DiscardedFiles {
   ///
   /// @param okStatuses the statuses that count as success, besides 0
   static CommandWrapper wrapper(List<Integer> okStatuses) {
-    return new CommandWrapper(okStatuses, RunNotes.NAMED_FILES + 1);
+    return new CommandWrapper(okStatuses, RunNotes.MAX_LISTED_FILES + 1);
   }
 
   /// Whether the wrapper script has reported that the command left background processes. Its
@@ -93,7 +93,7 @@ final class DiscardedFiles {
     }
     if (name.size() == 0) {
       settling = true;
-    } else if (names.size() <= RunNotes.NAMED_FILES) {
+    } else if (names.size() <= RunNotes.MAX_LISTED_FILES) {
       names.add(name.toString(UTF_8));
     }
     name.reset();

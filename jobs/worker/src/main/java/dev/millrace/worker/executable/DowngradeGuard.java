@@ -167,7 +167,7 @@ public final class DowngradeGuard implements Sandbox {
   }
 
   @Override
-  public Optional<Path> hidden(String tool) {
-    return sandbox.hidden(tool);
+  public Optional<Path> findHiddenTool(String tool) {
+    return sandbox.findHiddenTool(tool);
   }
 }

@@ -85,7 +85,7 @@ final class EnvironmentRelocator {
   private final Pattern inScripts;
   private final Pattern inLibraries;
   private final Set<Object> rewritten = new HashSet<>();
-  private @Nullable Path unchanged;
+  private @Nullable Path notRelocated;
 
   EnvironmentRelocator(Path root, List<Path> prefixes, Runnable checkCancelled) {
     this.root = root;
@@ -93,20 +93,21 @@ final class EnvironmentRelocator {
     this.checkCancelled = checkCancelled;
     this.oldPaths =
         prefixes.stream()
-            .map(EnvironmentRelocator::bytesOf)
+            .map(EnvironmentRelocator::asByteString)
             .sorted(Comparator.comparingInt(String::length).reversed())
             .toList();
-    this.newPath = bytesOf(root);
+    this.newPath = asByteString(root);
     this.inScripts = pattern("");
     this.inLibraries = pattern(OWN_FOLDER);
   }
 
   /// Whether an environment can work in this folder.
   static boolean isPossibleIn(Path folder) {
-    return PLAIN.matcher(folder.toString()).matches() && bytesOf(folder).length() <= MAX_PATH_BYTES;
+    return PLAIN.matcher(folder.toString()).matches()
+        && asByteString(folder).length() <= MAX_PATH_BYTES;
   }
 
-  private static String bytesOf(Path path) {
+  private static String asByteString(Path path) {
     return new String(path.toString().getBytes(UTF_8), ISO_8859_1);
   }
 
@@ -137,7 +138,7 @@ final class EnvironmentRelocator {
         }
       }
     }
-    return Optional.ofNullable(unchanged).map(root::relativize);
+    return Optional.ofNullable(notRelocated).map(root::relativize);
   }
 
   /// Whether a file needs no relocation. Python corrects the path in a compiled module as it loads
@@ -194,7 +195,7 @@ final class EnvironmentRelocator {
     long growthBytes =
         prefix.results().mapToLong(match -> newPath.length() - match.group().length()).sum();
     if (text.length() + growthBytes > MAX_TEXT_BYTES) {
-      unchanged = file;
+      notRelocated = file;
       return;
     }
     String replaced = prefix.replaceAll(Matcher.quoteReplacement(newPath));
@@ -240,7 +241,7 @@ final class EnvironmentRelocator {
       replaced.repeat('\0', Math.max(0, end - start - replaced.length()));
       write(file, offset + start, replaced.toString(), Long.MAX_VALUE);
     } else if (!window.startsWith("/include", firstEnd)) { // Headers matter only to debuggers.
-      unchanged = file;
+      notRelocated = file;
     }
     return end;
   }

@@ -203,7 +203,7 @@ final class EnvironmentSetup {
                   INSTALL_INSTEAD));
     }
     String root = relocate ? folder.toString() : EnvironmentFolder.INSIDE;
-    List<String> unpack = new ArrayList<>(words(UNPACK, root));
+    List<String> unpack = new ArrayList<>(scriptCommand(UNPACK, root));
     unpack.addAll(compression(head));
     String paths =
         run(
@@ -221,7 +221,7 @@ final class EnvironmentSetup {
         Runnable check =
             () -> {
               context.check();
-              requireRoom(name, folder);
+              requireFreeSpace(name, folder);
             };
         notRelocated = new EnvironmentRelocator(folder, prefixes, check).run();
       }
@@ -246,7 +246,7 @@ final class EnvironmentSetup {
 
   private Unpacked unpackImage(
       ObjectRef name, StoredFile archive, ImageSettings image, Path folder, TaskContext context) {
-    sandbox.report().requireImages(what(name));
+    sandbox.report().requireImages(describe(name));
     if (!image.architecture().equals(Environments.ARCHITECTURE)) {
       throw refused(
           name,
@@ -255,7 +255,7 @@ final class EnvironmentSetup {
     }
     run(
         name,
-        words(UNPACK_IMAGE, EnvironmentFolder.INSIDE),
+        scriptCommand(UNPACK_IMAGE, EnvironmentFolder.INSIDE),
         new EnvironmentFolder(folder, List.of(), Access.UNPACK),
         stdin -> feed(archive, stdin),
         new ImageLimits(name),
@@ -306,7 +306,7 @@ final class EnvironmentSetup {
       ObjectRef name, Path folder, String root, TaskContext context) {
     var writable = new EnvironmentFolder(folder, List.of(), Access.WRITE);
     Map<String, String> variables =
-        variables(run(name, words(ACTIVATE, root), writable, _ -> {}, context));
+        variables(run(name, scriptCommand(ACTIVATE, root), writable, _ -> {}, context));
     if (!variables.containsKey(ACTIVATED)) {
       throw refused(
           name,
@@ -316,7 +316,7 @@ final class EnvironmentSetup {
     return Map.copyOf(variables);
   }
 
-  private static List<String> words(String script, String root) {
+  private static List<String> scriptCommand(String script, String root) {
     return List.of("/usr/bin/bash", "-euc", PROLOGUE + script, "bash", root);
   }
 
@@ -345,10 +345,10 @@ final class EnvironmentSetup {
             .in(folder);
     ProgramRun.Ended ended =
         new ProgramRun(sandbox.start(request), context, maxOutputBytes)
-            .guardedBy(() -> requireRoom(name, folder.host()))
+            .guardedBy(() -> requireFreeSpace(name, folder.host()))
             .run(feed, sink);
-    requireRoom(name, folder.host());
-    check(name, ended);
+    requireFreeSpace(name, folder.host());
+    requireSuccess(name, ended);
   }
 
   private static byte[] head(StoredFile archive) {
@@ -392,18 +392,18 @@ final class EnvironmentSetup {
     }
   }
 
-  private void requireRoom(ObjectRef name, Path folder) {
+  private void requireFreeSpace(ObjectRef name, Path folder) {
     if (freeBytes(folder) <= 0) {
       throw new MillraceException(
           ErrorCode.DISK_FULL,
           "%s: the remaining disk space at %s is reserved for the store: free up space there"
-              .formatted(what(name), folder.getParent()));
+              .formatted(describe(name), folder.getParent()));
     }
   }
 
-  private void check(ObjectRef name, ProgramRun.Ended ended) {
+  private void requireSuccess(ObjectRef name, ProgramRun.Ended ended) {
     if (ended.end() instanceof SandboxEnd.Refused refused) {
-      throw Shell.refusal(what(name), refused);
+      throw Shell.refusal(describe(name), refused);
     }
     if (ended.end().equals(new SandboxEnd.Exited(EXPLAINED_STATUS))) {
       throw refused(name, ended.lastLine());
@@ -420,7 +420,7 @@ final class EnvironmentSetup {
                 SandboxEnd.Refused _,
                 SandboxEnd.OutOfProcesses _,
                 SandboxEnd.OutOfScratch _ ->
-                Shell.said("it can't be unpacked", ended);
+                Shell.withLastLine("it can't be unpacked", ended);
           };
       throw refused(
           name,
@@ -476,11 +476,11 @@ final class EnvironmentSetup {
     return Math.ceilDiv(found.size(), Math.max(1, links));
   }
 
-  private static String what(ObjectRef name) {
+  private static String describe(ObjectRef name) {
     return "environment '" + Text.printable(name.bucket() + "/" + name.key()) + "'";
   }
 
   static MillraceException refused(ObjectRef name, String whyAndRemedy) {
-    return MillraceException.invalid(what(name) + ": " + whyAndRemedy);
+    return MillraceException.invalid(describe(name) + ": " + whyAndRemedy);
   }
 }

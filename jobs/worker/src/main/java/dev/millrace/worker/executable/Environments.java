@@ -50,9 +50,9 @@ public final class Environments {
   static final long IDLE_PERIODS = Duration.ofDays(7).dividedBy(Limits.WORKER_COPIES_PERIOD);
 
   /// The largest factor by which an archive is expected to grow when unpacked.
-  private static final int GROWTH = 5;
+  private static final int MAX_EXPANSION_FACTOR = 5;
 
-  private static final long LOOK_MILLIS = 50;
+  private static final long POLL_MILLIS = 50;
 
   /// The cache key. Without namespaces, a copy is *relocated*, which means adapted to run from its
   /// real folder. The key includes that because a worker can gain namespaces while it runs, and a
@@ -70,7 +70,7 @@ public final class Environments {
     /// The image as an earlier process left it on disk, until a task first needs it.
     volatile @Nullable Kept kept;
 
-    int runs;
+    int holders;
     long idlePeriods;
 
     Copy(ObjectRef archive, Key key) {
@@ -112,7 +112,7 @@ public final class Environments {
 
   private final Sandbox sandbox;
   private final EnvironmentSetup setup;
-  private final long mostIdleBytes;
+  private final long maxIdleBytes;
   private final Optional<PersistentImageCache> imageCache;
 
   /// The copies, least recently used first. If a copy is evicted while in use, it is deleted when
@@ -121,17 +121,17 @@ public final class Environments {
   private final Map<Key, Copy> copies = new LinkedHashMap<>();
 
   /// Creates a cache that starts empty and keeps nothing across restarts.
-  public Environments(Sandbox sandbox, LongUnaryOperator headRoom, long mostIdleBytes) {
-    this(sandbox, headRoom, mostIdleBytes, Optional.empty());
+  public Environments(Sandbox sandbox, LongUnaryOperator headRoom, long maxIdleBytes) {
+    this(sandbox, headRoom, maxIdleBytes, Optional.empty());
   }
 
   /// @param headRoom the bytes that the store keeps free, for a disk of a given size
   /// @param keptFolder where [#keepImages] leaves images for the next process
   public Environments(
-      Sandbox sandbox, LongUnaryOperator headRoom, long mostIdleBytes, Optional<Path> keptFolder) {
+      Sandbox sandbox, LongUnaryOperator headRoom, long maxIdleBytes, Optional<Path> keptFolder) {
     this.sandbox = sandbox;
     this.setup = new EnvironmentSetup(sandbox, headRoom);
-    this.mostIdleBytes = mostIdleBytes;
+    this.maxIdleBytes = maxIdleBytes;
     this.imageCache = keptFolder.map(PersistentImageCache::new);
     for (Kept kept : imageCache.map(PersistentImageCache::list).orElse(List.of())) {
       var copy = new Copy(kept.archive(), new Key(kept.archive().version().orElseThrow(), false));
@@ -159,14 +159,14 @@ public final class Environments {
     Key key = new Key(archive.version().orElseThrow(), relocated);
     Copy copy = Objects.requireNonNullElseGet(copies.remove(key), () -> new Copy(archive, key));
     copies.put(key, copy);
-    copy.runs++;
+    copy.holders++;
     return copy;
   }
 
   private void release(Copy copy) {
     synchronized (this) {
       copy.idlePeriods = 0;
-      if (--copy.runs > 0 || copies.containsValue(copy)) {
+      if (--copy.holders > 0 || copies.containsValue(copy)) {
         return;
       }
     }
@@ -176,7 +176,7 @@ public final class Environments {
   private Unpacked unpack(Copy copy, ObjectRef archive, TaskContext context) {
     // A waiting task must keep yielding its slot, because the unpacking task may need it.
     try {
-      while (!copy.unpacking.tryLock(LOOK_MILLIS, TimeUnit.MILLISECONDS)) {
+      while (!copy.unpacking.tryLock(POLL_MILLIS, TimeUnit.MILLISECONDS)) {
         context.check();
       }
     } catch (InterruptedException e) {
@@ -225,7 +225,7 @@ public final class Environments {
       ObjectRef archive, StoredFile stored, boolean relocate, TaskContext context) {
     Path folder = sandbox.newEnvironmentFolder();
     try {
-      makeRoom(GROWTH * stored.sizeBytes() - setup.freeBytes(folder));
+      makeRoom(MAX_EXPANSION_FACTOR * stored.sizeBytes() - setup.freeBytes(folder));
       Unpacked ready = setup.unpack(archive, stored, folder, relocate, context);
       LOG.info(
           "event=environment-unpacked version={} bytes={}",
@@ -244,10 +244,10 @@ public final class Environments {
   private void makeRoom(long lackingBytes) {
     List<Copy> idle;
     synchronized (this) {
-      idle = copies.values().stream().filter(copy -> copy.runs == 0).toList();
+      idle = copies.values().stream().filter(copy -> copy.holders == 0).toList();
     }
     long excess =
-        Math.max(lackingBytes, idle.stream().mapToLong(Copy::sizeBytes).sum() - mostIdleBytes);
+        Math.max(lackingBytes, idle.stream().mapToLong(Copy::sizeBytes).sum() - maxIdleBytes);
     for (Copy copy : idle) {
       if (excess > 0) {
         excess -= copy.sizeBytes();
@@ -259,9 +259,9 @@ public final class Environments {
   /// Removes the copies that have been idle for too long, and those whose versions can't be
   /// confirmed to exist. Call this once per [Limits#WORKER_COPIES_PERIOD].
   ///
-  /// @param stored tests whether a version still exists. If it throws, the version is treated as
-  ///   possibly erased
-  public void removeUnneeded(Predicate<ObjectRef> stored) {
+  /// @param versionExists tests whether a version still exists. If it throws, the version is
+  ///   treated as possibly erased
+  public void removeUnneeded(Predicate<ObjectRef> versionExists) {
     List<Copy> all;
     synchronized (this) {
       all = List.copyOf(copies.values());
@@ -270,7 +270,7 @@ public final class Environments {
     for (Copy copy : all) {
       boolean needed = false;
       try {
-        needed = results && isRecent(copy) && stored.test(copy.archive);
+        needed = results && ageAndCheckRecent(copy) && versionExists.test(copy.archive);
       } catch (MillraceException e) {
         LOG.warn("event=environments-not-checked reason=\"{}\"", e.getMessage());
         results = false; // Further checks would wait just as long.
@@ -284,20 +284,20 @@ public final class Environments {
   /// Saves the most recently used images for the next process, up to the cache's size limit. Call
   /// this after all tasks have ended, and before the sandbox is closed.
   ///
-  /// @param stored tests whether a version still exists. If it throws, the image isn't kept
-  public void keepImages(Predicate<ObjectRef> stored) {
+  /// @param versionExists tests whether a version still exists. If it throws, the image isn't kept
+  public void keepImages(Predicate<ObjectRef> versionExists) {
     List<Copy> idle;
     synchronized (this) {
-      idle = copies.values().stream().filter(copy -> copy.runs == 0).toList();
+      idle = copies.values().stream().filter(copy -> copy.holders == 0).toList();
       copies.values().removeAll(idle);
     }
-    long freeBytes = mostIdleBytes;
+    long freeBytes = maxIdleBytes;
     for (Copy copy : idle.reversed()) {
       Unpacked ready = copy.unpacked;
       if (ready != null && ready.image().isEmpty()) {
         continue;
       }
-      if (copy.sizeBytes() <= freeBytes && isConfirmed(copy, stored)) {
+      if (copy.sizeBytes() <= freeBytes && isConfirmed(copy, versionExists)) {
         freeBytes -= copy.sizeBytes();
         if (ready != null) {
           var kept = new Kept(copy.archive, ready.sizeBytes());
@@ -310,21 +310,21 @@ public final class Environments {
     }
   }
 
-  private static boolean isConfirmed(Copy copy, Predicate<ObjectRef> stored) {
+  private static boolean isConfirmed(Copy copy, Predicate<ObjectRef> versionExists) {
     try {
-      return stored.test(copy.archive);
+      return versionExists.test(copy.archive);
     } catch (MillraceException _) {
       return false;
     }
   }
 
-  private synchronized boolean isRecent(Copy copy) {
-    return copy.runs > 0 || ++copy.idlePeriods <= IDLE_PERIODS;
+  private synchronized boolean ageAndCheckRecent(Copy copy) {
+    return copy.holders > 0 || ++copy.idlePeriods <= IDLE_PERIODS;
   }
 
   private void drop(Copy copy) {
     synchronized (this) {
-      if (!copies.values().remove(copy) || copy.runs > 0) {
+      if (!copies.values().remove(copy) || copy.holders > 0) {
         return;
       }
     }

@@ -41,7 +41,7 @@ final class ExecutableCall implements Call {
 
   /// The state of a piece whose output is valid only for this job. Whether a line feed was added to
   /// its last line depends on the inputs that follow.
-  private static final Bytes OPEN = Bytes.copyOf(new byte[] {1});
+  private static final Bytes NOT_REUSABLE_STATE = Bytes.copyOf(new byte[] {1});
 
   private final Executable program;
   private final InputCutter cutter;
@@ -82,15 +82,15 @@ final class ExecutableCall implements Call {
   }
 
   private boolean keepsHeader() {
-    return program.settings().keepHeader() || (prefixed() && !program.files());
+    return program.settings().keepHeader() || (hasHeaderPrefix() && !program.files());
   }
 
-  private boolean prefixed() {
+  private boolean hasHeaderPrefix() {
     return !program.settings().headerPrefix().isEmpty();
   }
 
   private Stage secondStage(List<TaskResult> pieces) {
-    if (prefixed()) {
+    if (hasHeaderPrefix()) {
       return new SecondStage(
           program.reduce(), pieces.stream().map(PrefixedOutput::part).toList(), shell);
     }
@@ -101,7 +101,7 @@ final class ExecutableCall implements Call {
   }
 
   @Override
-  public boolean tellsOneInputFromSeveral() {
+  public boolean outputDependsOnInputCount() {
     return false;
   }
 
@@ -112,8 +112,8 @@ final class ExecutableCall implements Call {
   @Override
   public Optional<Bytes> stateForShiftedInputs(Bytes state, int by) {
     // With `--rows`, each piece's output keeps its own header, which only the second stage removes.
-    boolean joined = keepsHeader() && (prefixed() || !program.settings().rows());
-    return !program.files() && !joined && !state.equals(OPEN)
+    boolean joined = keepsHeader() && (hasHeaderPrefix() || !program.settings().rows());
+    return !program.files() && !joined && !state.equals(NOT_REUSABLE_STATE)
         ? Optional.of(state)
         : Optional.empty();
   }
@@ -136,25 +136,27 @@ final class ExecutableCall implements Call {
         runs.stream().flatMap(List::stream).mapToLong(one -> one.segment().lengthBytes()).sum());
     context.add(RunNotes.RUNS, runs.size());
     if (keepsHeader()) {
-      return prefixed()
+      return hasHeaderPrefix()
           ? runPrefixed(input, runs, output, context)
-          : runCounted(input, runs, output, context);
+          : runWithKeptHeader(input, runs, output, context);
     }
-    boolean closed = true;
+    boolean reusable = true;
     for (List<InputSlice> slices : runs) {
       boolean recognised =
-          slices.getFirst().format().isPresent() && !prefixed() && program.cut().headerLines() == 0;
-      closed =
+          slices.getFirst().format().isPresent()
+              && !hasHeaderPrefix()
+              && program.cut().headerLines() == 0;
+      reusable =
           recognised
               ? runRecognised(input, slices.getFirst(), output, context)
               : run(input, slices, output, context);
       listener.ended(slices.getFirst().segment().label());
     }
-    return closed || program.files() ? Bytes.EMPTY : OPEN;
+    return reusable || program.files() ? Bytes.EMPTY : NOT_REUSABLE_STATE;
   }
 
   /// Runs a piece with `--keep-header`.
-  private Bytes runCounted(
+  private Bytes runWithKeptHeader(
       PieceInput input, List<List<InputSlice>> runs, OutputStream output, TaskContext context)
       throws IOException {
     KeptHeader kept =
@@ -193,15 +195,15 @@ final class ExecutableCall implements Call {
     Optional<HeaderFilter> filter =
         program.files() ? Optional.empty() : tryHeader(input, slice, context).filter(output);
     if (filter.isPresent()) {
-      boolean closed = run(input, List.of(slice), filter.get(), context);
+      boolean reusable = run(input, List.of(slice), filter.get(), context);
       filter.get().finish();
-      return closed;
+      return reusable;
     }
     context.add(RunNotes.WITHOUT_HEADER, 1);
     try {
       return run(input, List.of(slice.withoutHeader()), output, context);
     } catch (MillraceException e) {
-      throw explained(
+      throw withHint(
           e,
           "this piece had no header: add --split whole, or "
               + slice.format().orElseThrow().option());
@@ -256,14 +258,14 @@ final class ExecutableCall implements Call {
       }
     } catch (MillraceException e) {
       throw slices.getFirst().kind().equals(Optional.of(InputKind.COMPRESSED))
-          ? explained(name.renamed(e), "the input is compressed: see --unpack")
+          ? withHint(name.renamed(e), "the input is compressed: see --unpack")
           : name.renamed(e);
     }
     return !slices.getLast().lines() || piece.closed();
   }
 
   /// Adds a hint about the input to a program failure or limit error.
-  private static MillraceException explained(MillraceException why, String hint) {
+  private static MillraceException withHint(MillraceException why, String hint) {
     boolean ofProgram = why.code() == ErrorCode.PROGRAM_FAILED || why.code() == ErrorCode.LIMIT_HIT;
     String hints = why.info().detail(ErrorInfo.HINT).map(it -> it + "; ").orElse("") + hint;
     return ofProgram

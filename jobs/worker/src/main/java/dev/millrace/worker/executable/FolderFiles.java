@@ -31,7 +31,7 @@ import java.util.stream.Collectors;
 /// sends `.` instead of a socket's path. Not thread-safe.
 final class FolderFiles implements ProgramRun.Sink {
   /// The path that the script sends if the output folder itself is gone.
-  private static final String FOLDER = ".";
+  private static final String FOLDER_GONE_MARKER = ".";
 
   private static final int PATH_BYTES = (int) (64 * ByteUnits.KIB);
   private static final int BUFFER_BYTES = (int) (64 * ByteUnits.KIB);
@@ -64,16 +64,16 @@ final class FolderFiles implements ProgramRun.Sink {
         exec ${MILLRACE_TOOLS-}tar --create --format=pax --sort=name --hard-dereference --mtime=@0 \\
           --owner=0 --group=0 --numeric-owner --pax-option=delete=atime,delete=ctime .
       """
-          .formatted(CommandWrapper.listFiles("../*", "../*"), RunNotes.NAMED_FILES + 1);
+          .formatted(CommandWrapper.listFiles("../*", "../*"), RunNotes.MAX_LISTED_FILES + 1);
 
-  private final String what;
+  private final String runName;
   private final Consumer<String> beginFile;
   private final OutputStream output;
-  private Optional<String> broken = Optional.of("it did not begin");
+  private Optional<String> readError = Optional.of("it did not begin");
 
-  /// @param what the name of the run in error messages
-  FolderFiles(String what, Consumer<String> beginFile, OutputStream output) {
-    this.what = what;
+  /// @param runName the name of the run in error messages
+  FolderFiles(String runName, Consumer<String> beginFile, OutputStream output) {
+    this.runName = runName;
     this.beginFile = beginFile;
     this.output = output;
   }
@@ -94,11 +94,11 @@ final class FolderFiles implements ProgramRun.Sink {
       refuseSocket(stdout);
       TarReader archive = new TarReader(stdout);
       for (Optional<Entry> next = archive.next(); next.isPresent(); next = archive.next()) {
-        take(next.get(), archive);
+        addEntry(next.get(), archive);
       }
-      broken = Optional.empty();
+      readError = Optional.empty();
     } catch (IOException e) {
-      broken = Optional.of(String.valueOf(e.getMessage()));
+      readError = Optional.of(String.valueOf(e.getMessage()));
     }
     // Drain the stream, so that the writer can finish and report its exit status.
     stdout.transferTo(OutputStream.nullOutputStream());
@@ -108,8 +108,8 @@ final class FolderFiles implements ProgramRun.Sink {
   ///
   /// @throws MillraceException PROGRAM_FAILED if the folder's archive was incomplete
   void requireWhole() {
-    if (broken.isPresent()) {
-      throw failed("its output folder can't be read, " + broken.get(), "run it again");
+    if (readError.isPresent()) {
+      throw failed("its output folder can't be read, " + readError.get(), "run it again");
     }
   }
 
@@ -121,7 +121,7 @@ final class FolderFiles implements ProgramRun.Sink {
       }
       path.write(next);
     }
-    if (path.toString(UTF_8).equals(FOLDER)) {
+    if (path.toString(UTF_8).equals(FOLDER_GONE_MARKER)) {
       throw failed(
           "its output folder was deleted or replaced with a link",
           "leave a folder there, with plain files");
@@ -131,7 +131,7 @@ final class FolderFiles implements ProgramRun.Sink {
     }
   }
 
-  private void take(Entry entry, TarReader archive) throws IOException {
+  private void addEntry(Entry entry, TarReader archive) throws IOException {
     switch (entry.kind()) {
       case FOLDER -> {}
       case FILE -> copy(entry, archive);
@@ -147,7 +147,7 @@ final class FolderFiles implements ProgramRun.Sink {
       throw new MillraceException(
           ErrorCode.INVALID_KEY,
           "%s: file '%s' of the result: its name is not UTF-8: rename it"
-              .formatted(what, Text.printable(entry.name())));
+              .formatted(runName, Text.printable(entry.name())));
     }
     beginFile.accept(entry.name());
     byte[] buffer = new byte[Math.clamp(entry.sizeBytes(), 1, BUFFER_BYTES)];
@@ -163,6 +163,6 @@ final class FolderFiles implements ProgramRun.Sink {
   }
 
   private MillraceException failed(String why, String remedy) {
-    return new MillraceException(ErrorCode.PROGRAM_FAILED, what + ": " + why + ": " + remedy);
+    return new MillraceException(ErrorCode.PROGRAM_FAILED, runName + ": " + why + ": " + remedy);
   }
 }

@@ -15,26 +15,26 @@ import java.util.function.Predicate;
 final class HeaderFilter extends BlockOutput {
   private final OutputStream output;
   private final HeaderLinePrefix linePrefix;
-  private final Predicate<String> takes;
+  private final Predicate<String> shouldRemove;
   private final boolean onlyLeading;
 
   /// The current line, buffered while it may still be a header line.
-  private final ByteArrayOutputStream held = new ByteArrayOutputStream();
+  private final ByteArrayOutputStream bufferedLine = new ByteArrayOutputStream();
 
   private boolean passedAny;
   private boolean withinLine;
 
   /// @param linePrefix recognizes the lines that may be header lines, by their first byte
-  /// @param takes is called for each such line, and returns whether to remove it
+  /// @param shouldRemove is called for each such line, and returns whether to remove it
   /// @param onlyLeading whether the header ends at the first line that isn't removed
   HeaderFilter(
       OutputStream output,
       HeaderLinePrefix linePrefix,
-      Predicate<String> takes,
+      Predicate<String> shouldRemove,
       boolean onlyLeading) {
     this.output = output;
     this.linePrefix = linePrefix;
-    this.takes = takes;
+    this.shouldRemove = shouldRemove;
     this.onlyLeading = onlyLeading;
   }
 
@@ -44,13 +44,13 @@ final class HeaderFilter extends BlockOutput {
     int unwritten = offset;
     for (int at = offset; at < end && !(onlyLeading && passedAny); ) {
       int next = Math.min(end, ByteSearch.indexOf(bytes, at, end, '\n') + 1);
-      boolean holds = held.size() > 0 || (!withinLine && linePrefix.mayBegin(bytes[at]));
+      boolean holds = bufferedLine.size() > 0 || (!withinLine && linePrefix.mayBegin(bytes[at]));
       withinLine = bytes[next - 1] != '\n';
       if (holds) {
         output.write(bytes, unwritten, at - unwritten);
         unwritten = next;
-        held.write(bytes, at, next - at);
-        if (!withinLine || held.size() > HeaderLinePrefix.MAX_BYTES) {
+        bufferedLine.write(bytes, at, next - at);
+        if (!withinLine || bufferedLine.size() > HeaderLinePrefix.MAX_BYTES) {
           finish();
         }
       } else {
@@ -64,10 +64,10 @@ final class HeaderFilter extends BlockOutput {
   /// Removes or writes the buffered line. Call this at the end too, because the last line may lack
   /// a line feed.
   void finish() throws IOException {
-    if (held.size() > 0 && !takes.test(held.toString(ISO_8859_1))) {
-      held.writeTo(output);
+    if (bufferedLine.size() > 0 && !shouldRemove.test(bufferedLine.toString(ISO_8859_1))) {
+      bufferedLine.writeTo(output);
       passedAny = true;
     }
-    held.reset();
+    bufferedLine.reset();
   }
 }

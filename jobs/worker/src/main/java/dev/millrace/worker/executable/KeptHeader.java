@@ -42,15 +42,15 @@ final class KeptHeader extends BlockOutput {
   private HeaderScanner scanner = new HeaderScanner(0, false);
   private int last = '\n';
   private Bytes state = Bytes.EMPTY;
-  private boolean later;
+  private boolean followsEarlierOutput;
 
   /// The format (VCF or SAM) of a removed header, remembered until the next byte shows whether the
   /// header really ended.
   private Optional<HeaderLinePrefix> format = Optional.empty();
 
-  /// @param later whether another task comes before this one
-  KeptHeader(OutputStream output, int lines, boolean later) {
-    this.later = later;
+  /// @param followsEarlierOutput whether another task comes before this one
+  KeptHeader(OutputStream output, int lines, boolean followsEarlierOutput) {
+    this.followsEarlierOutput = followsEarlierOutput;
     this.output = output;
     this.lines = lines;
   }
@@ -106,12 +106,12 @@ final class KeptHeader extends BlockOutput {
   private void endHeader() throws IOException {
     byte[] bytes = header.toByteArray();
     String text = header.toString(ISO_8859_1);
-    format = later ? HeaderLinePrefix.ofFormat(text) : Optional.empty();
+    format = followsEarlierOutput ? HeaderLinePrefix.ofFormat(text) : Optional.empty();
     if (format.isPresent()
         && !text.lines().allMatch(HeaderLinePrefix.of(format.get().prefix())::matches)) {
       throw miscounted(format.get());
     }
-    later = true;
+    followsEarlierOutput = true;
     int shown = Math.min(bytes.length, SHOWN_BYTES);
     ByteBuffer described = ByteBuffer.allocate(SHOWN_FROM + shown).putInt(bytes.length);
     described.put(Sha256.of(bytes).value().toArray()).put(bytes, 0, shown);

@@ -164,7 +164,7 @@ public final class LocalPrograms implements Programs {
                       : InputByName.resolve(executable),
                   options);
         };
-    call = unpacking(program, call);
+    call = withUnpacking(program, call);
     if (program.settings().each()) {
       call = new EachCall(program, call, files.folder());
     }
@@ -216,14 +216,14 @@ public final class LocalPrograms implements Programs {
         command.command(), whole, command.reduce(), command.files(), command.shipped(), settings);
   }
 
-  private Call unpacking(Program program, Call call) {
+  private Call withUnpacking(Program program, Call call) {
     if (!program.settings().unpack()) {
       return call;
     }
     if (program instanceof Program.Instruction named && named.name().equals(UNPACKER)) {
       throw invalid("--unpack", "'decompress' does that itself");
     }
-    if (call.archives()) {
+    if (call.createsArchive()) {
       throw invalid("--unpack", "an archive holds its files as they are");
     }
     return new UnpackingCall(call, (Unpacker) builtIn.find(UNPACKER));
@@ -346,10 +346,10 @@ public final class LocalPrograms implements Programs {
   }
 
   private Call query(Program.Instruction query, JobOptions options) {
-    ProgramSettings refused =
+    ProgramSettings unsupportedSettings =
         InputQuery.of(query).isPresent() ? query.settings().withEach(false) : query.settings();
-    if (!refused.equals(ProgramSettings.NONE)) {
-      throw invalid(String.join(" ", refused.words()), "it does not work with a query");
+    if (!unsupportedSettings.equals(ProgramSettings.NONE)) {
+      throw invalid(String.join(" ", unsupportedSettings.words()), "it does not work with a query");
     }
     return call(query)
         .with(

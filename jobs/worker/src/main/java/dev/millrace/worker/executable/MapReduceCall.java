@@ -48,15 +48,15 @@ record MapReduceCall(ExecutableCall map, Call sort, Path scratch) implements Cal
   @Override
   public Bytes run(PieceInput input, OutputStream output, TaskContext context) throws IOException {
     try (Spool spool = Spool.open(scratch, context)) {
-      List<Segment> printed = new ArrayList<>();
+      List<Segment> mapOutputs = new ArrayList<>();
       map.run(
           input,
           spool,
           context,
           label ->
-              printed.add(
-                  new Segment(printed.size(), "the output for " + label, 0, spool.endPart())));
-      return sort.run(new MapOutput(printed, spool), output, context);
+              mapOutputs.add(
+                  new Segment(mapOutputs.size(), "the output for " + label, 0, spool.endPart())));
+      return sort.run(new MapOutput(mapOutputs, spool), output, context);
     }
   }
 

@@ -70,18 +70,18 @@ final class PersistentImageCache {
 
   /// Moves an unpacked image here, unless it is on another file system.
   void keep(Kept image, Path unpacked) {
-    Path place = placeOf(image);
+    Path imageFolder = folderOf(image);
     try {
       Files.createDirectories(
-          place,
+          imageFolder,
           PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
-      Files.move(unpacked, place.resolve(FILES), StandardCopyOption.ATOMIC_MOVE);
+      Files.move(unpacked, imageFolder.resolve(FILES), StandardCopyOption.ATOMIC_MOVE);
       ObjectRef archive = image.archive();
       Files.writeString(
-          place.resolve(SOURCE),
+          imageFolder.resolve(SOURCE),
           image.sizeBytes() + "\n" + archive.bucket() + "\n" + archive.key());
     } catch (IOException e) {
-      LOG.info("event=image-not-kept folder={} reason=\"{}\"", place, e.getMessage());
+      LOG.info("event=image-not-kept folder={} reason=\"{}\"", imageFolder, e.getMessage());
       remove(image);
     }
   }
@@ -91,7 +91,7 @@ final class PersistentImageCache {
   ///
   /// @return whether the image was moved
   boolean take(Kept image, Path empty) {
-    Path files = placeOf(image).resolve(FILES);
+    Path files = folderOf(image).resolve(FILES);
     try {
       // The node may have been run by an ordinary user before and by root now, whose programs run
       // as another user.
@@ -108,10 +108,10 @@ final class PersistentImageCache {
   }
 
   void remove(Kept image) {
-    Folders.remove(placeOf(image));
+    Folders.remove(folderOf(image));
   }
 
-  private Path placeOf(Kept image) {
+  private Path folderOf(Kept image) {
     return folder.resolve(image.archive().version().orElseThrow().toString());
   }
 }

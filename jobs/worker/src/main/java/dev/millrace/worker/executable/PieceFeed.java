@@ -14,16 +14,16 @@ import java.util.List;
 final class PieceFeed implements ProgramRun.Feed {
   private final PieceInput input;
   private final List<InputSlice> slices;
-  private final int closedInputs;
+  private final int terminatedInputs;
   private final byte[] buffer;
-  private volatile boolean closed;
+  private volatile boolean endedWithLineFeed;
 
-  /// @param closedInputs inputs with an index below this get a final line feed if they are text and
-  ///   lack one, so that their last line isn't joined to the next input
-  PieceFeed(PieceInput input, List<InputSlice> slices, int closedInputs, byte[] buffer) {
+  /// @param terminatedInputs inputs with an index below this get a final line feed if they are text
+  ///   and lack one, so that their last line isn't joined to the next input
+  PieceFeed(PieceInput input, List<InputSlice> slices, int terminatedInputs, byte[] buffer) {
     this.input = input;
     this.slices = slices;
-    this.closedInputs = closedInputs;
+    this.terminatedInputs = terminatedInputs;
     this.buffer = buffer;
   }
 
@@ -37,17 +37,17 @@ final class PieceFeed implements ProgramRun.Feed {
       }
       last = copy(slice, stdin);
       slice.check().ifPresent(check -> check.end(new InputBytes(input, segment, buffer)));
-      if (slice.lines() && segment.input() < closedInputs && last != '\n') {
+      if (slice.lines() && segment.input() < terminatedInputs && last != '\n') {
         stdin.write('\n');
       }
     }
-    closed = last == '\n';
+    endedWithLineFeed = last == '\n';
   }
 
   /// Whether all input was written and already ended with a line feed. If so, the command's input
   /// is the same wherever these inputs appear in a job.
   boolean closed() {
-    return closed;
+    return endedWithLineFeed;
   }
 
   /// Writes a portion, preceded by its header.
@@ -69,7 +69,7 @@ final class PieceFeed implements ProgramRun.Feed {
     int n;
     while ((n = input.read(segment, position, buffer, 0, buffer.length)) > 0) {
       if (slice.check().isPresent()) {
-        slice.check().get().take(buffer, n);
+        slice.check().get().scan(buffer, n);
       }
       stdin.write(buffer, 0, n);
       last = buffer[n - 1];

@@ -37,7 +37,8 @@ final class PrefixedOutput {
     StringBuilder header = new StringBuilder();
     Records records = new Records();
     HeaderFilter filter =
-        new HeaderFilter(records, linePrefix, line -> take(line, linePrefix, header), true);
+        new HeaderFilter(
+            records, linePrefix, line -> collectIfHeader(line, linePrefix, header), true);
     run.accept(filter);
     filter.finish();
     if (records.last != '\n') {
@@ -63,7 +64,8 @@ final class PrefixedOutput {
     return new SecondStage.Part(0, state.getLong(), state.getInt());
   }
 
-  private static boolean take(String line, HeaderLinePrefix linePrefix, StringBuilder header) {
+  private static boolean collectIfHeader(
+      String line, HeaderLinePrefix linePrefix, StringBuilder header) {
     if (!linePrefix.matches(line)) {
       return false;
     }

@@ -59,10 +59,10 @@ final class ProgramRun {
 
   private final RunningProgram running;
   private final TaskContext context;
-  private final long outputBytes;
+  private final long maxOutputBytes;
   private final LastLine lastLine = new LastLine();
   private final DiscardedFiles discarded = new DiscardedFiles();
-  private final CountDownLatch carried = new CountDownLatch(3);
+  private final CountDownLatch streamsFinished = new CountDownLatch(3);
 
   /// The worker-side failure that ended the run, if any.
   private final AtomicReference<@Nullable RuntimeException> failure = new AtomicReference<>();
@@ -77,15 +77,15 @@ final class ProgramRun {
   /// Whether the sink is busy with output, rather than waiting for more.
   private volatile boolean delivering;
 
-  private volatile boolean tooMuch;
+  private volatile boolean exceededOutputLimit;
   private @Nullable Runnable guard;
   private @Nullable OutputStream errors;
 
-  /// @param outputBytes the most that the program may write to standard output
-  ProgramRun(RunningProgram running, TaskContext context, long outputBytes) {
+  /// @param maxOutputBytes the most that the program may write to standard output
+  ProgramRun(RunningProgram running, TaskContext context, long maxOutputBytes) {
     this.running = running;
     this.context = context;
-    this.outputBytes = outputBytes;
+    this.maxOutputBytes = maxOutputBytes;
   }
 
   /// Makes this run call `check` many times per second while the program runs. The check can end
@@ -152,24 +152,24 @@ final class ProgramRun {
     try {
       carry("stdin", input);
       carry("stdout", output);
-      carry("stderr", this::listen);
+      carry("stderr", this::readStandardError);
       context.runWithExternalWork(new ProgramWork(running), this::watchOrStop);
       throwFailure();
       discarded.names().forEach(name -> context.add(RunNotes.DISCARDED + name, 1));
       SandboxEnd end = running.await();
       IOException unread = outputFailure;
-      if (unread != null && !tooMuch && end instanceof SandboxEnd.Exited) {
+      if (unread != null && !exceededOutputLimit && end instanceof SandboxEnd.Exited) {
         throw ioError("output", unread);
       }
       CompletableFuture<List<String>> stopped = background;
       if (stopped != null) {
         stopped.join().stream()
-            .limit(RunNotes.NAMED_FILES)
+            .limit(RunNotes.MAX_LISTED_FILES)
             .forEach(name -> context.add(RunNotes.STOPPED + name, 1));
       }
       return new Ended(
           end,
-          tooMuch,
+          exceededOutputLimit,
           lastLine.text(),
           lastLine.tail(),
           running.scratchOnDisk(),
@@ -180,7 +180,7 @@ final class ProgramRun {
     } finally {
       running.close();
       // Wait for the stream threads, because they use resources that belong to the task.
-      Waits.uninterrupted(carried::await);
+      Waits.uninterrupted(streamsFinished::await);
     }
   }
 
@@ -192,7 +192,7 @@ final class ProgramRun {
     } catch (MillraceException e) {
       if (isCancellation(e)) {
         running.terminate();
-        Waits.uninterrupted(carried::await);
+        Waits.uninterrupted(streamsFinished::await);
       }
       throw e;
     }
@@ -220,11 +220,11 @@ final class ProgramRun {
         guard.run();
         // house: the guard belongs to this run, and no event signals what it checks
         Waits.pause("a program", GUARD_INTERVAL);
-      } else if (carried.getCount() > 0 && failure.get() == null) {
+      } else if (streamsFinished.getCount() > 0 && failure.get() == null) {
         context.park();
       }
       throwFailure();
-    } while (carried.getCount() > 0);
+    } while (streamsFinished.getCount() > 0);
   }
 
   private void throwFailure() {
@@ -250,8 +250,8 @@ final class ProgramRun {
       } catch (Error e) {
         fail(new IllegalStateException("bug: " + name + ": " + e, e));
       } finally {
-        carried.countDown();
-        if (carried.getCount() == 0 || failure.get() != null) {
+        streamsFinished.countDown();
+        if (streamsFinished.getCount() == 0 || failure.get() != null) {
           LockSupport.unpark(watcher);
         }
       }
@@ -295,8 +295,8 @@ final class ProgramRun {
       int n = in.read(target, offset, length);
       delivering = n > 0;
       passed += Math.max(0, n);
-      if (passed > outputBytes) {
-        tooMuch = true;
+      if (passed > maxOutputBytes) {
+        exceededOutputLimit = true;
         running.kill();
         return -1;
       }
@@ -321,7 +321,7 @@ final class ProgramRun {
     }
   }
 
-  private void listen() throws IOException {
+  private void readStandardError() throws IOException {
     InputStream stderr = running.stderr();
     if (errors != null) {
       copy(stderr, errors);
@@ -339,12 +339,12 @@ final class ProgramRun {
     log(discarded.finish());
   }
 
-  private void log(byte[] said) {
-    if (said.length > 0) {
-      context.log(said, 0, said.length);
+  private void log(byte[] bytes) {
+    if (bytes.length > 0) {
+      context.log(bytes, 0, bytes.length);
       // A reaction to SIGTERM, such as "Interrupted system call", doesn't explain a time-out.
       if (!running.isOutOfTime()) {
-        lastLine.add(said, said.length);
+        lastLine.add(bytes, bytes.length);
       }
     }
   }

@@ -26,11 +26,11 @@ enum ReachedLimit {
 
   /// Guesses which limit, if any, caused a program to fail.
   ///
-  /// @param processes whether the kernel has refused a process or a thread
-  /// @param said the end of standard error
-  static Optional<ReachedLimit> of(SandboxEnd end, boolean processes, String said) {
+  /// @param reachedProcessLimit whether the kernel has refused a process or a thread
+  /// @param errorTail the end of standard error
+  static Optional<ReachedLimit> of(SandboxEnd end, boolean reachedProcessLimit, String errorTail) {
     // house: a program gives only the words of the C library, which a sandbox does not translate
-    Predicate<String> says = said::contains;
+    Predicate<String> says = errorTail::contains;
     if (says.test("No space left on device")) {
       return Optional.of(SCRATCH);
     }
@@ -40,7 +40,7 @@ enum ReachedLimit {
     if (says.test("Too many open files")) {
       return Optional.of(OPEN_FILES);
     }
-    if (processes || said.endsWith("Resource temporarily unavailable")) {
+    if (reachedProcessLimit || errorTail.endsWith("Resource temporarily unavailable")) {
       return Optional.of(PROCESSES);
     }
     return end.equals(new SandboxEnd.Signalled(Signals.BUS))

@@ -38,7 +38,7 @@ record SandboxRunner(
 
   @Override
   public void run(Subprocess process, Subprocess.Exchange exchange, TaskContext context) {
-    var broken = new AtomicReference<@Nullable IOException>();
+    var exchangeFailure = new AtomicReference<@Nullable IOException>();
     ProgramRun.Ended ended;
     try (StartedProcess started = start(process, context)) {
       try {
@@ -48,21 +48,21 @@ record SandboxRunner(
                   try {
                     exchange.run(stdin, stdout);
                   } catch (IOException e) {
-                    broken.set(e);
+                    exchangeFailure.set(e);
                   }
                 });
       } finally {
         started
             .shown()
-            .requireGoodReads(); // a failed read is the cause of what the process reports
+            .requireNoFailedReads(); // a failed read is the cause of what the process reports
       }
     } finally {
       if (!options.unsandboxed()) {
-        waiting.prepare(process);
+        waiting.prestart(process);
       }
     }
-    check(ended, process.limits());
-    IOException why = broken.get();
+    requireSuccess(ended, process.limits());
+    IOException why = exchangeFailure.get();
     if (why != null) {
       throw new MillraceException(ErrorCode.IO_ERROR, name + ": " + why + ": run it again", why);
     }
@@ -76,7 +76,7 @@ record SandboxRunner(
             sandbox, process, options.unsandboxed(), views.show(process.inputs(), context)));
   }
 
-  private void check(ProgramRun.Ended ended, TaskLimits limits) {
+  private void requireSuccess(ProgramRun.Ended ended, TaskLimits limits) {
     if (ended.end().equals(new SandboxEnd.Exited(0))) {
       return;
     }
@@ -100,6 +100,6 @@ record SandboxRunner(
 
   private MillraceException failed(String end, ProgramRun.Ended ended) {
     return Shell.failed(
-        name, Shell.said("its process ended with " + end, ended), "see 'millrace logs'");
+        name, Shell.withLastLine("its process ended with " + end, ended), "see 'millrace logs'");
   }
 }

@@ -30,7 +30,7 @@ record SandboxedScript(
 
   /// Errors that are reported as the script's own failure: those of the script, of its file names,
   /// and of an unusable environment.
-  private static final Set<ErrorCode> FAULTS =
+  private static final Set<ErrorCode> SCRIPT_ERRORS =
       Set.of(
           ErrorCode.PROGRAM_FAILED,
           ErrorCode.LIMIT_HIT,
@@ -50,8 +50,9 @@ record SandboxedScript(
           files,
           context);
     } catch (MillraceException e) {
-      boolean retried = e.code() == ErrorCode.LIMIT_HIT && context.limitFactor() == 1;
-      if (retried || !FAULTS.contains(e.code())) {
+      boolean willRetryWithHigherLimits =
+          e.code() == ErrorCode.LIMIT_HIT && context.limitFactor() == 1;
+      if (willRetryWithHigherLimits || !SCRIPT_ERRORS.contains(e.code())) {
         throw e;
       }
       // Remove the advice at the end of the message, because it refers to options of `millrace

@@ -137,7 +137,7 @@ final class Shell {
     run(
         command,
         environment(input),
-        what(input),
+        describeRun(input),
         feed,
         stdout -> ProgramRun.copy(stdout, output),
         context);
@@ -152,17 +152,17 @@ final class Shell {
       Consumer<String> beginFile,
       OutputStream output,
       TaskContext context) {
-    FolderFiles files = new FolderFiles(what(input), beginFile, output);
+    FolderFiles files = new FolderFiles(describeRun(input), beginFile, output);
     Map<String, String> environment = environment(input);
     environment.put("MILLRACE_PIECE", Integer.toString(context.task()));
-    run(command, environment, what(input), feed, files, context);
+    run(command, environment, describeRun(input), feed, files, context);
     files.requireWhole();
   }
 
   /// Records any shared temporary folders ([SharedPaths]) that the job mentions, for a warning. If
   /// there are any, returns the command prefixed with a `umask` that hides its files there from the
   /// machine's other users, unless the job is unsandboxed.
-  private String guarded(String command, TaskContext context) {
+  private String guardSharedPaths(String command, TaskContext context) {
     if (hasNamespaces()) {
       return command;
     }
@@ -180,10 +180,10 @@ final class Shell {
     return SharedPaths.mentioned(
         restricted,
         command + "\n" + String.join("\n", settings.environment().values()),
-        shipped.stream().map(files::at).toList());
+        shipped.stream().map(files::localPath).toList());
   }
 
-  private static String what(String input) {
+  private static String describeRun(String input) {
     return "program" + (input.isEmpty() ? "" : " over '" + Text.printable(input) + "'");
   }
 
@@ -245,7 +245,7 @@ final class Shell {
       if (sendsFiles) {
         PythonSite.enable(environment);
       }
-      String line = guarded(command, context);
+      String line = guardSharedPaths(command, context);
       List<String> script =
           sendsFiles ? FolderFiles.bashArguments(line, settings.okStatuses()) : List.of();
       Optional<UnpackedImage> image = held == null ? Optional.empty() : held.image();
@@ -272,7 +272,7 @@ final class Shell {
                       ? Optional.empty()
                       : Optional.of(DiscardedFiles.wrapper(settings.okStatuses()))));
       ended = new ProgramRun(running, context, limits.outputBytes()).run(feed, sink);
-      shown.requireGoodReads();
+      shown.requireNoFailedReads();
     }
     if (ended.wroteTooMuch()) {
       throw limit(
@@ -282,7 +282,8 @@ final class Shell {
           .withDetails(exceeded("output", limits.outputBytes()));
     }
     // The file-sending script checks the command's status itself, so its own status must be 0.
-    check(what, ended, limits, sink instanceof FolderFiles ? ProgramSettings.NONE : settings);
+    requireSuccess(
+        what, ended, limits, sink instanceof FolderFiles ? ProgramSettings.NONE : settings);
   }
 
   /// Sets the libraries' thread counts to the job's number of cores, or to the user's OpenMP thread
@@ -370,7 +371,7 @@ final class Shell {
         shipped.stream()
             .map(file ->
                 new ReadOnlyFile(
-                    files.at(file), ReadOnlyFile.FOLDER + file.plainName(), file.folder()))
+                    files.localPath(file), ReadOnlyFile.FOLDER + file.plainName(), file.folder()))
             .toList(),
         sandboxLimits(limits),
         options.unsandboxed(),
@@ -378,7 +379,8 @@ final class Shell {
         Optional.empty());
   }
 
-  private void check(String what, ProgramRun.Ended ended, TaskLimits limits, ProgramSettings rule) {
+  private void requireSuccess(
+      String what, ProgramRun.Ended ended, TaskLimits limits, ProgramSettings rule) {
     switch (ended.end()) {
       case SandboxEnd.Exited(int code) -> {
         if (!rule.accepts(code)) {
@@ -403,7 +405,7 @@ final class Shell {
                     ? " (the command had exited, but its background processes kept running)"
                     : "");
         throw ended.reached().equals(Optional.of(ReachedLimit.PROCESSES))
-            ? limit(what, said(why, ended), "--processes, or --time")
+            ? limit(what, withLastLine(why, ended), "--processes, or --time")
             : limit(what, why, "--time").withDetails(exceeded("time", limits.timeMillis()));
       }
       case SandboxEnd.OutOfProcesses _ ->
@@ -427,7 +429,7 @@ final class Shell {
         : " (files in /tmp count, unless --scratch is larger than --memory)";
   }
 
-  static String said(String end, ProgramRun.Ended ended) {
+  static String withLastLine(String end, ProgramRun.Ended ended) {
     return ended.lastLine().isEmpty() ? end : end + ", '" + ended.lastLine() + "'";
   }
 
@@ -447,12 +449,15 @@ final class Shell {
             .map(ReachedLimit::remedy)
             .or(() -> hasNamespaces() ? Optional.empty() : hintWithoutNamespaces(ended))
             .or(() -> hintInImage(code, ended))
-            .or(() -> missing.flatMap(this::hidden));
+            .or(() -> missing.flatMap(this::hiddenToolHint));
     Map<String, String> details = details(ended, hint);
     details.put("exitCode", Integer.toString(code));
     details.put(ErrorInfo.REASON, missing.isPresent() ? "command-not-found" : "exit-code");
     missing.ifPresent(command -> details.put("command", command));
-    return failed(what, said("exit code " + code, ended), hint.orElseGet(() -> remedy(code, ended)))
+    return failed(
+            what,
+            withLastLine("exit code " + code, ended),
+            hint.orElseGet(() -> remedy(code, ended)))
         .withDetails(details);
   }
 
@@ -464,7 +469,7 @@ final class Shell {
             : ended.reached().map(ReachedLimit::remedy);
     return failed(
             what,
-            said("ended by signal " + signal + Signals.name(signal), ended),
+            withLastLine("ended by signal " + signal + Signals.name(signal), ended),
             hint.orElse("correct the program"))
         .withDetails(details(ended, hint))
         .with(ErrorInfo.REASON, "signal")
@@ -513,12 +518,12 @@ final class Shell {
         .or(() -> NamespaceHints.of(ended.lastLine(), ended.errorTail(), restricted));
   }
 
-  private Optional<String> hidden(String command) {
+  private Optional<String> hiddenToolHint(String command) {
     if (options.unsandboxed()) {
       return Optional.empty();
     }
     return sandbox
-        .hidden(command)
+        .findHiddenTool(command)
         .map(tool ->
             "this machine has %s, but the sandbox hides it: ship it with --ship, or let an administrator add its folder to compute.sandbox-folders"
                 .formatted(Text.printable(tool.toString())));

@@ -67,7 +67,7 @@ public final class ShippedFiles {
   }
 
   private final Path folder;
-  private final long mostIdleBytes;
+  private final long maxIdleBytes;
 
   /// The copies, least recently used first.
   @GuardedBy("this")
@@ -76,9 +76,9 @@ public final class ShippedFiles {
   /// Creates the cache without touching the disk.
   ///
   /// @param folder a local folder, which is created when first needed
-  public ShippedFiles(Path folder, long mostIdleBytes) {
+  public ShippedFiles(Path folder, long maxIdleBytes) {
     this.folder = folder;
-    this.mostIdleBytes = mostIdleBytes;
+    this.maxIdleBytes = maxIdleBytes;
   }
 
   Path folder() {
@@ -87,7 +87,7 @@ public final class ShippedFiles {
 
   /// Returns the local path of a shipped file's exact version, which is valid while the file is
   /// held.
-  Path at(Shipped exact) {
+  Path localPath(Shipped exact) {
     return folder.resolve(
         exact.content().version().orElseThrow() + (exact.folder() ? ".folder" : ""));
   }
@@ -103,7 +103,7 @@ public final class ShippedFiles {
     }
     synchronized (this) {
       for (Shipped shipped : exact) {
-        hold.held.add(copies.computeIfAbsent(at(shipped), Copy::new));
+        hold.held.add(copies.computeIfAbsent(localPath(shipped), Copy::new));
         hold.held.getLast().users++;
       }
     }
@@ -129,7 +129,7 @@ public final class ShippedFiles {
 
   /// Writes a copy, and returns its size on disk.
   private long write(Shipped shipped, StoredFile stored) {
-    Path target = at(shipped);
+    Path target = localPath(shipped);
     try {
       // house: a command runs this file
       Path part = Files.createTempFile(Files.createDirectories(folder), "part", "");
@@ -158,7 +158,7 @@ public final class ShippedFiles {
     long idleBytes = 0;
     for (Copy copy : idle().reversed()) {
       idleBytes += copy.sizeBytes.orElse(0);
-      if (idleBytes > mostIdleBytes) {
+      if (idleBytes > maxIdleBytes) {
         remove(copy);
       }
     }

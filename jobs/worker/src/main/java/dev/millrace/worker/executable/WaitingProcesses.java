@@ -25,7 +25,7 @@ public final class WaitingProcesses implements AutoCloseable {
   static final int MAX_WAITING = 2;
 
   /// An unused process is stopped after this many calls of [#removeIdle].
-  static final int MAX_ROUNDS = 12;
+  static final int MAX_IDLE_ROUNDS = 12;
 
   /// The properties of a process that are fixed when it starts.
   ///
@@ -91,7 +91,7 @@ public final class WaitingProcesses implements AutoCloseable {
 
   /// Starts an equivalent process in the background, unless one is already waiting or a start is in
   /// progress.
-  synchronized void prepare(Subprocess process) {
+  synchronized void prestart(Subprocess process) {
     Shape shape = Shape.of(process);
     if (enabled && !starting && waiting.stream().noneMatch(one -> one.shape().equals(shape))) {
       starting = true;
@@ -146,7 +146,7 @@ public final class WaitingProcesses implements AutoCloseable {
   /// others.
   public void removeIdle() {
     long round = nextRound();
-    remove(one -> round - one.round() >= MAX_ROUNDS || !one.started().running().restartTime())
+    remove(one -> round - one.round() >= MAX_IDLE_ROUNDS || !one.started().running().restartTime())
         .forEach(one -> one.started().close());
   }
 

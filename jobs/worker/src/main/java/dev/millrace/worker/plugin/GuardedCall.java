@@ -39,25 +39,25 @@ record GuardedCall(
 
   @Override
   public Bytes run(PieceInput input, OutputStream output, TaskContext context) throws IOException {
-    PluginInvocation<Bytes> foreign = new PluginInvocation<>(plugin, instruction, "run");
-    PluginResources resources = context.kept(PluginResources.class, PluginResources::new);
-    GuardedOutput guardedOutput = new GuardedOutput(foreign, output);
-    GuardedPiece piece = new GuardedPiece(foreign, resources.of(plugin), input, context);
-    return foreign.runHere(
+    PluginInvocation<Bytes> invocation = new PluginInvocation<>(plugin, instruction, "run");
+    PluginResources resources = context.cached(PluginResources.class, PluginResources::new);
+    GuardedOutput guardedOutput = new GuardedOutput(invocation, output);
+    GuardedPiece piece = new GuardedPiece(invocation, resources.of(plugin), input, context);
+    return invocation.runOnTaskThread(
         () -> {
           byte[] state = code.run(piece, guardedOutput);
-          guardedOutput.handOver();
-          return require(state, foreign);
+          guardedOutput.flushBuffer();
+          return validateState(state, invocation);
         },
         context);
   }
 
-  private static Bytes require(byte[] state, PluginInvocation<Bytes> foreign) {
+  private static Bytes validateState(byte[] state, PluginInvocation<Bytes> invocation) {
     if (state == null) {
-      throw foreign.failure("its state is null");
+      throw invocation.failure("its state is null");
     }
     if (state.length > STATE_BYTES) {
-      throw foreign.failure(
+      throw invocation.failure(
           "its state has " + state.length + " bytes, more than the " + STATE_BYTES + " allowed");
     }
     return Bytes.copyOf(state);

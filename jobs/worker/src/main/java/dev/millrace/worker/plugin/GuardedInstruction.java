@@ -28,17 +28,17 @@ record GuardedInstruction(
   @Override
   public Call call(Options options) {
     String name = info.name();
-    PluginInvocation<GuardedCall> foreign =
+    PluginInvocation<GuardedCall> invocation =
         new PluginInvocation<>(plugin, name, "reading its options");
     try {
-      return foreign.runWithTimeout(() -> {
+      return invocation.runWithTimeout(() -> {
         dev.millrace.plugin.Call call = calls.apply(options);
         if (call == null) {
-          throw foreign.failure("its call is null");
+          throw invocation.failure("its call is null");
         }
         Split split = call.split();
         if (split == null) {
-          throw foreign.failure("its split is null");
+          throw invocation.failure("its split is null");
         }
         return switch (call) {
           case Filter filter ->

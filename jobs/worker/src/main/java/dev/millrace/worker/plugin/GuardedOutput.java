@@ -7,7 +7,7 @@ import java.util.Objects;
 /// closing it, as wrapping streams do, doesn't end the task's output.
 final class GuardedOutput extends OutputStream {
   private static final int BUFFER_BYTES = 64 << 10;
-  private static final String WRITE = "it wrote";
+  private static final String WRITE_ACTION = "it wrote";
 
   private final PluginInvocation<?> call;
   private final OutputStream output;
@@ -21,7 +21,7 @@ final class GuardedOutput extends OutputStream {
 
   @Override
   public void write(int b) {
-    requireRoom();
+    ensureBufferSpace();
     buffer[filled++] = (byte) b;
   }
 
@@ -31,42 +31,42 @@ final class GuardedOutput extends OutputStream {
     if (length == 0) {
       return;
     }
-    requireRoom();
+    ensureBufferSpace();
     if (length <= buffer.length - filled) {
       System.arraycopy(source, offset, buffer, filled, length);
       filled += length;
       return;
     }
-    handOver();
-    call.ask(WRITE, () -> output.write(source, offset, length));
+    flushBuffer();
+    call.ask(WRITE_ACTION, () -> output.write(source, offset, length));
   }
 
-  private void requireRoom() {
-    call.requireOwnThread(WRITE);
+  private void ensureBufferSpace() {
+    call.requireOwnThread(WRITE_ACTION);
     if (buffer.length == 0) {
       buffer = new byte[BUFFER_BYTES];
     }
     if (filled == buffer.length) {
-      handOver();
+      flushBuffer();
     }
   }
 
   /// Writes out the buffered bytes. Also called on the plug-in's thread after its code has
   /// returned.
-  void handOver() {
+  void flushBuffer() {
     if (filled > 0) {
-      call.ask(WRITE, () -> output.write(buffer, 0, filled));
+      call.ask(WRITE_ACTION, () -> output.write(buffer, 0, filled));
       filled = 0; // Reset last: the plug-in may catch a stack overflow and go on.
     }
   }
 
   @Override
   public void flush() {
-    handOver();
+    flushBuffer();
   }
 
   @Override
   public void close() {
-    handOver();
+    flushBuffer();
   }
 }

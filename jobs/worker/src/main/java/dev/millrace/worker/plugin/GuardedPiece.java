@@ -59,7 +59,7 @@ final class GuardedPiece implements Piece {
       call.ask("it called check()", context::check);
       checkedNanos = clock.nanoTime();
     }
-    call.check();
+    call.throwIfStopped();
   }
 
   @Override

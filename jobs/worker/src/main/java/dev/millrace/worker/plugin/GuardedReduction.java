@@ -17,15 +17,15 @@ record GuardedReduction(Plugin plugin, String instruction, Summary summary)
   public void reduce(
       List<Combine.InputFile> inputs, List<TaskResult> results, OutputStream jobResult)
       throws IOException {
-    PluginInvocation<Boolean> foreign = new PluginInvocation<>(plugin, instruction, "answer");
-    GuardedOutput guarded = new GuardedOutput(foreign, jobResult);
+    PluginInvocation<Boolean> invocation = new PluginInvocation<>(plugin, instruction, "answer");
+    GuardedOutput guarded = new GuardedOutput(invocation, jobResult);
     List<Input> allInputs =
         inputs.stream().map(input -> new Input(input.label(), input.sizeBytes())).toList();
     List<byte[]> states = results.stream().map(result -> result.state().toArray()).toList();
-    foreign.runApart(
+    invocation.runOnPluginThread(
         () -> {
           summary.answer(allInputs, states, guarded);
-          guarded.handOver();
+          guarded.flushBuffer();
           return true;
         },
         jobResult::flush);

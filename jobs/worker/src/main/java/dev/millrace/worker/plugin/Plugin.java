@@ -18,7 +18,7 @@ final class Plugin {
 
   /// Once this many abandoned calls are still running, the plug-in is no longer called. Each of
   /// them consumes CPU time or memory.
-  static final int LEFT_BEHIND = 4;
+  static final int MAX_ABANDONED_CALLS = 4;
 
   private static final long IDLE_SECONDS = 10;
   private static final String REMEDY = "report it to the plug-in's author";
@@ -90,9 +90,9 @@ final class Plugin {
   }
 
   /// Rejects a new call while too many abandoned calls are still running.
-  void requireFewLeftBehind(String instruction) {
+  void requireFewAbandonedCalls(String instruction) {
     int count = leftBehind.get();
-    if (count >= LEFT_BEHIND) {
+    if (count >= MAX_ABANDONED_CALLS) {
       throw new MillraceException(
           ErrorCode.PLUGIN_FAILED,
           "%s: %s of its calls were stopped and never ended: restart the node, and %s"
@@ -100,7 +100,7 @@ final class Plugin {
     }
   }
 
-  void leftBehind(String instruction, String step, @Nullable Thread thread) {
+  void callAbandoned(String instruction, String step, @Nullable Thread thread) {
     int count = leftBehind.incrementAndGet();
     LOG.error(
         "event=plugin-left-behind plugin={} instruction={} step={} thread={} count={} reason=\"it was stopped and doesn't end: it may keep a processor busy until the node is restarted\"",
@@ -111,7 +111,7 @@ final class Plugin {
         count);
   }
 
-  void endedAfterAll(String instruction, String step) {
+  void abandonedCallEnded(String instruction, String step) {
     leftBehind.decrementAndGet();
     LOG.info(
         "event=plugin-ended-after-all plugin={} instruction={} step={}", jar, instruction, step);

@@ -9,9 +9,9 @@ import org.jspecify.annotations.Nullable;
 /// plug-in code. The copy is made on the plug-in's thread.
 final class PluginFailure extends Exception {
   private static final long serialVersionUID = 1;
-  private static final int TEXT = 1000;
-  private static final int DEPTH = 5;
-  private static final int FRAMES = 64;
+  private static final int MAX_MESSAGE_CHARS = 1000;
+  private static final int MAX_CAUSES = 5;
+  private static final int MAX_FRAMES = 64;
 
   private PluginFailure(String description, @Nullable Throwable cause) {
     super(description, cause, false, true);
@@ -25,7 +25,7 @@ final class PluginFailure extends Exception {
   }
 
   static PluginFailure copyOf(Throwable thrown) {
-    return copyOf(thrown, DEPTH);
+    return copyOf(thrown, MAX_CAUSES);
   }
 
   private static PluginFailure copyOf(Throwable thrown, int depth) {
@@ -34,11 +34,11 @@ final class PluginFailure extends Exception {
     @Nullable Throwable cause = null;
     try {
       String message = thrown.getMessage();
-      description += message == null ? "" : ": " + Text.printable(message, TEXT);
+      description += message == null ? "" : ": " + Text.printable(message, MAX_MESSAGE_CHARS);
       StackTraceElement[] all = thrown.getStackTrace();
       frames =
           Arrays.stream(all)
-              .limit(FRAMES)
+              .limit(MAX_FRAMES)
               .filter(Objects::nonNull)
               .toArray(StackTraceElement[]::new);
       cause = thrown.getCause();

@@ -16,9 +16,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// One call into a plug-in's code, which can be abandoned if the plug-in hangs. Processing a task's
-/// input happens on the task's own thread ([#runHere]). Other calls, such as parsing options or
-/// combining results, have no task or can't check for cancellation, so they run on one of the
-/// plug-in's threads ([#runApart]).
+/// input happens on the task's own thread ([#runOnTaskThread]). Other calls, such as parsing
+/// options or combining results, have no task or can't check for cancellation, so they run on one
+/// of the plug-in's threads ([#runOnPluginThread]).
 ///
 /// ```
 ///   running ──────────────────────────────► ended
@@ -38,7 +38,7 @@ import org.slf4j.LoggerFactory;
 /// @param <T> the type that the plug-in returns
 final class PluginInvocation<T> {
   private static final Logger LOG = LoggerFactory.getLogger(PluginInvocation.class);
-  private static final long LOOK_NANOS = 50_000_000L;
+  private static final long POLL_NANOS = 50_000_000L;
 
   /// The maximum length of an error message supplied by a plug-in.
   private static final int MESSAGE_CHARS = 2000;
@@ -68,7 +68,7 @@ final class PluginInvocation<T> {
   private final String instruction;
   private final String step;
   private final CountDownLatch ended = new CountDownLatch(1);
-  private final AtomicReference<@Nullable Exception> stopped = new AtomicReference<>();
+  private final AtomicReference<@Nullable Exception> stopReason = new AtomicReference<>();
 
   /// Held while a request is being served. It is fair, so that a busy writer can't starve the
   /// periodic checks.
@@ -96,8 +96,8 @@ final class PluginInvocation<T> {
   ///   or PLUGIN_FAILED for anything else that the plug-in threw
   /// @throws IOException if a request failed with it. A request's unchecked exceptions are rethrown
   ///   too
-  T runHere(Body<T> body, TaskContext task) throws IOException {
-    plugin.requireFewLeftBehind(instruction);
+  T runOnTaskThread(Body<T> body, TaskContext task) throws IOException {
+    plugin.requireFewAbandonedCalls(instruction);
     onStop =
         () ->
             Thread.ofVirtual()
@@ -110,29 +110,30 @@ final class PluginInvocation<T> {
 
   /// Runs `body` on one of the plug-in's threads, and waits for it to end.
   ///
-  /// @param look a check that is run 20 times a second while waiting
-  /// @throws IOException as for [#runHere]
-  T runApart(Body<T> body, Request look) throws IOException {
-    plugin.requireFewLeftBehind(instruction);
+  /// @param periodicCheck a check that is run 20 times a second while waiting
+  /// @throws IOException as for [#runOnTaskThread]
+  T runOnPluginThread(Body<T> body, Request periodicCheck) throws IOException {
+    plugin.requireFewAbandonedCalls(instruction);
     plugin.execute(() -> execute(body));
-    while (stopped.get() == null && !awaitEnd(LOOK_NANOS)) {
-      serve(look);
+    while (stopReason.get() == null && !awaitEnd(POLL_NANOS)) {
+      serve(periodicCheck);
     }
     awaitStop(() -> {});
     return result();
   }
 
-  /// Runs `body` like [#runApart], but fails if the plug-in doesn't respond within its time limit.
+  /// Runs `body` like [#runOnPluginThread], but fails if the plug-in doesn't respond within its
+  /// time limit.
   ///
-  /// @throws MillraceException as for [#runHere]
+  /// @throws MillraceException as for [#runOnTaskThread]
   T runWithTimeout(Body<T> body) {
     long most = plugin.timeouts().responseNanos();
     long[] waited = {0};
     try {
-      return runApart(
+      return runOnPluginThread(
           body,
           () -> {
-            waited[0] += LOOK_NANOS;
+            waited[0] += POLL_NANOS;
             if (waited[0] > most) {
               throw failure("no answer in " + most / 1_000_000L + " ms");
             }
@@ -169,7 +170,7 @@ final class PluginInvocation<T> {
     try {
       leftBehind = ended.getCount() > 0;
       if (leftBehind) {
-        plugin.leftBehind(instruction, step, thread);
+        plugin.callAbandoned(instruction, step, thread);
         cleanUp.run();
       }
     } finally {
@@ -178,7 +179,7 @@ final class PluginInvocation<T> {
   }
 
   private T result() throws IOException {
-    switch (stopped.get()) {
+    switch (stopReason.get()) {
       case null -> {}
       case IOException failure -> throw failure;
       case RuntimeException failure -> throw failure;
@@ -201,7 +202,7 @@ final class PluginInvocation<T> {
 
   /// Stops serving the plug-in, and does not wait. Any thread may call this.
   private void stop(Exception why) {
-    if (stopped.compareAndSet(null, why) && ended.getCount() > 0) {
+    if (stopReason.compareAndSet(null, why) && ended.getCount() > 0) {
       onStop.run();
     }
   }
@@ -240,7 +241,7 @@ final class PluginInvocation<T> {
     try {
       ended.countDown();
       if (leftBehind) {
-        plugin.endedAfterAll(instruction, step);
+        plugin.abandonedCallEnded(instruction, step);
       }
     } finally {
       lock.unlock();
@@ -258,15 +259,15 @@ final class PluginInvocation<T> {
     requireOwnThread(what);
     requireStack(FREE_FRAMES);
     Thread own = Thread.currentThread();
-    ClassLoader foreign = own.getContextClassLoader();
+    ClassLoader pluginLoader = own.getContextClassLoader();
     own.setContextClassLoader(PluginInvocation.class.getClassLoader());
     boolean interrupted = Thread.interrupted();
     serve(request);
-    own.setContextClassLoader(foreign);
+    own.setContextClassLoader(pluginLoader);
     if (interrupted) {
       own.interrupt();
     }
-    check();
+    throwIfStopped();
   }
 
   private static int requireStack(int frames) {
@@ -276,7 +277,7 @@ final class PluginInvocation<T> {
   private void serve(Request request) {
     lock.lock();
     try {
-      if (stopped.get() == null) {
+      if (stopReason.get() == null) {
         request.serve();
       }
     } catch (IOException | RuntimeException e) {
@@ -289,8 +290,8 @@ final class PluginInvocation<T> {
   }
 
   /// Throws if the call was stopped. Any thread may call this.
-  void check() {
-    if (stopped.get() != null) {
+  void throwIfStopped() {
+    if (stopReason.get() != null) {
       throw stopFailure();
     }
   }
@@ -298,7 +299,7 @@ final class PluginInvocation<T> {
   /// Returns the reason why the call was stopped. It is a copy, because the plug-in could modify
   /// it.
   private MillraceException stopFailure() {
-    Exception why = stopped.get();
+    Exception why = stopReason.get();
     if (why instanceof MillraceException failure) {
       return new MillraceException(failure.code(), String.valueOf(failure.getMessage()));
     }

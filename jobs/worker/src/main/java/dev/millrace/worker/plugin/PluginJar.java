@@ -38,10 +38,10 @@ final class PluginJar implements AutoCloseable {
   private static final Pattern NAME = Pattern.compile("[a-z0-9][a-z0-9-]{0,63}");
   private static final String SERVICE_ERROR =
       ServiceConfigurationError.class.getName() + ": " + Instruction.class.getName() + ": ";
-  private static final int REASON = 500;
-  private static final int EXAMPLE = 500;
-  private static final int DESCRIPTION = 1000;
-  private static final int OPTIONS = 64;
+  private static final int MAX_REASON_CHARS = 500;
+  private static final int MAX_EXAMPLE_CHARS = 500;
+  private static final int MAX_DESCRIPTION_CHARS = 1000;
+  private static final int MAX_OPTIONS = 64;
 
   private final long version;
   private final Plugin plugin;
@@ -135,7 +135,7 @@ final class PluginJar implements AutoCloseable {
     Set<String> names = new HashSet<>();
     found.forEach(instruction -> names.add(instruction.info().name()));
     for (GuardedInstruction instruction : found) {
-      check(instruction.info(), names);
+      validate(instruction.info(), names);
     }
     if (names.size() < found.size()) {
       throw new Unusable("two of its instructions have one name: rename one", null, names);
@@ -168,14 +168,14 @@ final class PluginJar implements AutoCloseable {
   /// Returns an instruction's usage example, or an empty string if it is blank, too long or not a
   /// single line.
   private static String example(String given) {
-    return isBad(given, EXAMPLE) ? "" : given;
+    return isInvalidText(given, MAX_EXAMPLE_CHARS) ? "" : given;
   }
 
   private static String text(@Nullable String given) {
     return given == null ? "" : given;
   }
 
-  private static void check(InstructionInfo instruction, Set<String> names) throws Unusable {
+  private static void validate(InstructionInfo instruction, Set<String> names) throws Unusable {
     String name = instruction.name();
     String shown = "its instruction '" + Text.printable(name) + "'";
     if (!NAME.matcher(name).matches()) {
@@ -185,16 +185,16 @@ final class PluginJar implements AutoCloseable {
           null,
           names);
     }
-    if (isBad(instruction.description(), DESCRIPTION)) {
+    if (isInvalidText(instruction.description(), MAX_DESCRIPTION_CHARS)) {
       throw new Unusable(
           "%s has no description of one line: give it one of up to %s characters"
-              .formatted(shown, DESCRIPTION),
+              .formatted(shown, MAX_DESCRIPTION_CHARS),
           null,
           names);
     }
-    if (instruction.options().size() > OPTIONS) {
+    if (instruction.options().size() > MAX_OPTIONS) {
       throw new Unusable(
-          shown + " has more than " + OPTIONS + " options: leave some out", null, names);
+          shown + " has more than " + MAX_OPTIONS + " options: leave some out", null, names);
     }
     Set<String> typed = new HashSet<>();
     for (Option option : instruction.options()) {
@@ -206,7 +206,7 @@ final class PluginJar implements AutoCloseable {
     }
   }
 
-  private static boolean isBad(String text, int most) {
+  private static boolean isInvalidText(String text, int most) {
     return text.isBlank() || text.length() > most || text.chars().anyMatch(Character::isISOControl);
   }
 
@@ -227,7 +227,7 @@ final class PluginJar implements AutoCloseable {
     } else if (chain.endsWith(" not a subtype")) {
       remedy = "name classes that implement Instruction in " + SERVICE;
     }
-    return "loading: " + Text.printable(chain, REASON) + ": " + remedy;
+    return "loading: " + Text.printable(chain, MAX_REASON_CHARS) + ": " + remedy;
   }
 
   @Override

@@ -16,17 +16,17 @@ final class PluginResources implements AutoCloseable {
 
   /// One plug-in's resources. Only the thread of the running call may use them.
   static final class Kept {
-    private final Map<Class<?>, AutoCloseable> things = new HashMap<>();
+    private final Map<Class<?>, AutoCloseable> resources = new HashMap<>();
 
     /// Returns the resource of a type, creating it if necessary. Returns null if the plug-in's
     /// supplier does.
     <T extends AutoCloseable> T get(Class<T> type, Supplier<T> make) {
-      return type.cast(things.computeIfAbsent(type, _ -> make.get()));
+      return type.cast(resources.computeIfAbsent(type, _ -> make.get()));
     }
 
     private boolean close() throws Exception {
-      for (AutoCloseable thing : things.values()) {
-        thing.close();
+      for (AutoCloseable resource : resources.values()) {
+        resource.close();
       }
       return true;
     }
@@ -39,7 +39,7 @@ final class PluginResources implements AutoCloseable {
   @Override
   public void close() {
     byPlugin.forEach((plugin, kept) -> {
-      if (kept.things.isEmpty()) {
+      if (kept.resources.isEmpty()) {
         return;
       }
       try {

@@ -25,14 +25,14 @@ import org.slf4j.LoggerFactory;
 public final class Plugins implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Plugins.class);
 
-  private static final String MILLRACE = "one that comes with Millrace";
+  private static final String BUILT_IN_OWNER = "one that comes with Millrace";
 
   /// Built-in instruction names that were unused in release 0.2. A plug-in that has one of them
   /// overrides the built-in instruction.
   private static final Set<String> REPLACEABLE = Set.of("archive", "sql");
 
   /// The maximum number of jars that are loaded. Any others are skipped.
-  static final int JARS = 64;
+  static final int MAX_JARS = 64;
 
   private final List<PluginJar> jars = new ArrayList<>();
   private final Map<String, Instruction> byName = new HashMap<>();
@@ -53,12 +53,12 @@ public final class Plugins implements AutoCloseable {
     Plugins plugins = new Plugins();
     for (Instruction instruction : builtIn.all()) {
       plugins.byName.put(instruction.info().name(), instruction);
-      plugins.owners.put(instruction.info().name(), MILLRACE);
+      plugins.owners.put(instruction.info().name(), BUILT_IN_OWNER);
     }
     plugins.owners.keySet().removeAll(REPLACEABLE);
     List<Path> files = plugins.list(folder);
     for (int i = 0; i < files.size(); i++) {
-      plugins.add(files.get(i), i < JARS, timeouts);
+      plugins.add(files.get(i), i < MAX_JARS, timeouts);
     }
     return plugins;
   }
@@ -82,12 +82,14 @@ public final class Plugins implements AutoCloseable {
     }
   }
 
-  private void add(Path file, boolean hasRoom, Plugin.Timeouts timeouts) {
+  private void add(Path file, boolean withinJarLimit, Plugin.Timeouts timeouts) {
     String name = PluginJar.name(file);
     try {
-      if (!hasRoom) {
+      if (!withinJarLimit) {
         throw new PluginJar.Unusable(
-            "the limit of " + JARS + " plug-ins has been reached: remove any that you don't need",
+            "the limit of "
+                + MAX_JARS
+                + " plug-ins has been reached: remove any that you don't need",
             null,
             Set.of());
       }
@@ -109,7 +111,7 @@ public final class Plugins implements AutoCloseable {
                 .formatted(
                     instruction.info().name(),
                     owner,
-                    owner.equals(MILLRACE) ? ": rename it" : ": remove one of the two"),
+                    owner.equals(BUILT_IN_OWNER) ? ": rename it" : ": remove one of the two"),
             null,
             Set.of());
       }

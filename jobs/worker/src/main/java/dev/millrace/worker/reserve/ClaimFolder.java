@@ -79,14 +79,16 @@ final class ClaimFolder {
     for (ClaimFile file : files) {
       boolean ofThisProcess =
           file.process() == own.process() && file.startTicks() == own.startTicks();
-      if (ofThisProcess ? file.claim().arrival() != own.claim().arrival() : counts(file)) {
+      if (ofThisProcess
+          ? file.claim().arrival() != own.claim().arrival()
+          : isEffectiveOrDelete(file)) {
         counting.add(file.claim());
       }
     }
     return counting;
   }
 
-  private boolean counts(ClaimFile file) throws IOException {
+  private boolean isEffectiveOrDelete(ClaimFile file) throws IOException {
     Optional<ProcessState> owner =
         ProcessState.of(file.process()).filter(state -> state.startTicks() == file.startTicks());
     if (owner.isEmpty()) {

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /// It polls at first, because setting up inotify costs more than a short wait, and keeps polling if
 /// the user has no inotify instance left. Not thread-safe.
 final class ClaimWatcher implements AutoCloseable {
-  private static final String WHAT = "room for a command";
+  private static final String WAIT_DESCRIPTION = "room for a command";
   private static final Duration POLL = Duration.ofMillis(20);
   private static final int POLLS_BEFORE_WATCHING = 10;
 
@@ -36,7 +36,7 @@ final class ClaimWatcher implements AutoCloseable {
   /// Returns when a claim may have been removed since the last call.
   void await() {
     if (service == null || !watching) {
-      Waits.pause(WHAT, POLL);
+      Waits.pause(WAIT_DESCRIPTION, POLL);
       if (++polls == POLLS_BEFORE_WATCHING) {
         watch();
       }
@@ -49,7 +49,8 @@ final class ClaimWatcher implements AutoCloseable {
         watching = key.reset();
       }
     } catch (InterruptedException e) {
-      throw Waits.interrupted(WHAT + ": the wait was interrupted: run the job again", e);
+      throw Waits.interrupted(
+          WAIT_DESCRIPTION + ": the wait was interrupted: run the job again", e);
     }
   }
 

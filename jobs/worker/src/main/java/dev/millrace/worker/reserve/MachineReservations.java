@@ -24,9 +24,9 @@ public final class MachineReservations implements Reservations {
   private static final Path SHARED_MEMORY = Path.of("/dev/shm");
 
   /// The memory left for the system and the nodes is the total divided by this.
-  private static final int KEPT_PARTS = 10;
+  private static final int SYSTEM_MEMORY_DIVISOR = 10;
 
-  private static final long MIN_KEPT_BYTES = 512 * ByteUnits.MIB;
+  private static final long MIN_SYSTEM_MEMORY_BYTES = 512 * ByteUnits.MIB;
 
   /// Keeps the arrival times of this process's claims unique.
   private static final AtomicLong LAST_ARRIVAL = new AtomicLong();
@@ -57,7 +57,7 @@ public final class MachineReservations implements Reservations {
 
   /// Computes the capacity. Even the smallest machine fits one command with the default limits.
   static Resources capacityOf(MachineSize size, Resources configured) {
-    long keptBytes = Math.max(MIN_KEPT_BYTES, size.memoryBytes() / KEPT_PARTS);
+    long keptBytes = Math.max(MIN_SYSTEM_MEMORY_BYTES, size.memoryBytes() / SYSTEM_MEMORY_DIVISOR);
     long usualBytes = Math.max(TaskLimits.USUAL.memoryBytes(), size.memoryBytes() - keptBytes);
     return new Resources(
         configured.memoryBytes() > 0 ? configured.memoryBytes() : usualBytes,
@@ -78,12 +78,12 @@ public final class MachineReservations implements Reservations {
     ClaimFile waiting = newClaim(demand);
     ClaimFile granted = waiting.withGranted(true);
     // Fast path: if resources are free, no waiting claim is needed to hold a place in the queue.
-    if (confirm(folder, granted)) {
+    if (tryGrant(folder, granted)) {
       return () -> folder.remove(granted);
     }
     folder.add(waiting);
     try (ClaimWatcher watcher = folder.watcher()) {
-      while (!(grantable(folder, waiting) && confirm(folder, granted))) {
+      while (!(grantable(folder, waiting) && tryGrant(folder, granted))) {
         whileWaiting.run();
         watcher.await();
       }
@@ -108,7 +108,7 @@ public final class MachineReservations implements Reservations {
     return own.claim().grantable(folder.others(own), capacity);
   }
 
-  private boolean confirm(ClaimFolder folder, ClaimFile granted) throws IOException {
+  private boolean tryGrant(ClaimFolder folder, ClaimFile granted) throws IOException {
     boolean confirmed = false;
     folder.add(granted);
     try {

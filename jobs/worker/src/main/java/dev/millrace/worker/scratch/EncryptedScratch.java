@@ -34,12 +34,12 @@ public final class EncryptedScratch implements DiskScratch {
   private static final Logger LOG = LoggerFactory.getLogger(EncryptedScratch.class);
 
   /// File names may use at most the heap size divided by this.
-  private static final int NAME_PARTS = 6;
+  private static final int NAME_HEAP_DIVISOR = 6;
 
   /// The contents of small files may use at most the heap size divided by this.
-  private static final int CONTENT_PARTS = 16;
+  private static final int CONTENT_HEAP_DIVISOR = 16;
 
-  private static final int NAME_BYTES = 16;
+  private static final int RANDOM_NAME_BYTES = 16;
   private static final long CACHE_BYTES = 24 * ByteUnits.MIB;
 
   /// How long to wait before retrying a failed mount.
@@ -49,7 +49,7 @@ public final class EncryptedScratch implements DiskScratch {
   private final Clock clock;
   private final BlockCache cache = new BlockCache(CACHE_BYTES);
   private final ScratchSpace.Heap heap =
-      new ScratchSpace.Heap(partOfHeap(NAME_PARTS), partOfHeap(CONTENT_PARTS));
+      new ScratchSpace.Heap(partOfHeap(NAME_HEAP_DIVISOR), partOfHeap(CONTENT_HEAP_DIVISOR));
 
   @GuardedBy("this")
   private @Nullable InodeMount mount;
@@ -99,7 +99,7 @@ public final class EncryptedScratch implements DiskScratch {
   }
 
   private static String randomName() {
-    byte[] bytes = new byte[NAME_BYTES];
+    byte[] bytes = new byte[RANDOM_NAME_BYTES];
     new SecureRandom().nextBytes(bytes);
     return Text.hex(bytes);
   }
@@ -131,7 +131,9 @@ public final class EncryptedScratch implements DiskScratch {
   }
 
   private static Owner owner() {
-    return ProcessUser.isRoot() ? new Owner(RunAs.OUTSIDE, RunAs.OUTSIDE) : Owner.ofThisProcess();
+    return ProcessUser.isRoot()
+        ? new Owner(RunAs.UNPRIVILEGED_HOST_ID, RunAs.UNPRIVILEGED_HOST_ID)
+        : Owner.ofThisProcess();
   }
 
   private void logBug(Throwable bug) {

@@ -205,7 +205,7 @@ final class FileContent {
 
   @GuardedBy("this")
   private void resizeLocally(long newBytes) {
-    space.account(sizeBytes, newBytes);
+    space.accountForResize(sizeBytes, newBytes);
     byte[] held = memory;
     if (held == null) {
       if (newBytes < sizeBytes) {

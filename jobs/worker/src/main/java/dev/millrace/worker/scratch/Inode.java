@@ -21,10 +21,10 @@ final class Inode {
   @Nullable TreeEntry origin;
 
   /// Whether [#children] or [#target] must still be read from [#origin].
-  boolean unloaded;
+  boolean contentsPending;
 
   /// Whether [#mode] and [#modified] must still be read from [#origin].
-  boolean undescribed;
+  boolean attributesPending;
 
   /// The inode's most recent parent folder and name. The root is its own parent.
   Inode folder = this;
@@ -37,7 +37,7 @@ final class Inode {
   boolean readOnly;
 
   /// Whether this is a mount point or a folder above one, which can't be removed or renamed.
-  boolean fixed;
+  boolean pinned;
 
   int mode;
   volatile Instant modified;
@@ -58,7 +58,7 @@ final class Inode {
 
   Entry entry() {
     long sizeBytes =
-        kind == Entry.Kind.LINK && !unloaded
+        kind == Entry.Kind.LINK && !contentsPending
             ? target.getBytes(StandardCharsets.UTF_8).length
             : content.sizeBytes();
     return new Entry(kind, sizeBytes, modified, mode, links);

@@ -91,7 +91,7 @@ final class ScratchSpace implements AutoCloseable {
 
   /// Counts the change in a file's size, or fails with ENOSPC. A hole counts in full, so that a
   /// write to a mapped file, which can't report a failure, always fits.
-  synchronized void account(long oldBytes, long newBytes) {
+  synchronized void accountForResize(long oldBytes, long newBytes) {
     long more = blocks(newBytes) - blocks(oldBytes);
     if (more > freeBlocks) {
       throw Errno.ENOSPC.errnoException();

@@ -79,20 +79,20 @@ public final class ScratchTree implements InodeTree, AutoCloseable {
     Inode inode = newInode(stored.kind(), 0, Instant.EPOCH);
     inode.origin = stored;
     inode.readOnly = readOnly;
-    inode.undescribed = true;
-    inode.unloaded = inode.kind != Entry.Kind.FILE;
+    inode.attributesPending = true;
+    inode.contentsPending = inode.kind != Entry.Kind.FILE;
     if (inode.kind != Entry.Kind.FOLDER) {
       inode.content.startAs(stored);
     }
     return inode;
   }
 
-  private synchronized Inode described(Inode inode) {
-    if (inode.undescribed) {
+  private synchronized Inode withAttributesLoaded(Inode inode) {
+    if (inode.attributesPending) {
       Entry stored = space.withStore(Objects.requireNonNull(inode.origin)::entry);
       inode.mode = stored.mode();
       inode.modified = stored.modified();
-      inode.undescribed = false;
+      inode.attributesPending = false;
     }
     return inode;
   }
@@ -124,9 +124,9 @@ public final class ScratchTree implements InodeTree, AutoCloseable {
             "mount point '%s': '%s' is a file or a link, not a folder: choose another path"
                 .formatted(Text.printable(path), Text.printable(folder.path())));
       }
-      folder.fixed = true;
+      folder.pinned = true;
     }
-    inode.fixed = true;
+    inode.pinned = true;
     add(folder, names.getLast(), inode);
   }
 
@@ -165,14 +165,14 @@ public final class ScratchTree implements InodeTree, AutoCloseable {
     if (inode == null) {
       throw Errno.ESTALE.errnoException();
     }
-    return described(inode);
+    return withAttributesLoaded(inode);
   }
 
   @GuardedBy("this")
   private Map<String, Inode> children(Inode folder) {
-    if (folder.unloaded) {
+    if (folder.contentsPending) {
       var stored = space.withStore(Objects.requireNonNull(folder.origin)::children);
-      folder.unloaded = false;
+      folder.contentsPending = false;
       stored.forEach((name, entry) -> add(folder, name, newInode(entry, folder.readOnly)));
     }
     return folder.children;
@@ -222,7 +222,7 @@ public final class ScratchTree implements InodeTree, AutoCloseable {
   }
 
   private Node referenced(Inode inode) {
-    described(inode).references++;
+    withAttributesLoaded(inode).references++;
     return node(inode);
   }
 
@@ -265,7 +265,7 @@ public final class ScratchTree implements InodeTree, AutoCloseable {
   }
 
   private synchronized byte[] target(Inode link) {
-    if (link.unloaded) {
+    if (link.contentsPending) {
       TreeEntry stored = Objects.requireNonNull(link.origin);
       link.target =
           space.withStore(() -> {
@@ -273,20 +273,20 @@ public final class ScratchTree implements InodeTree, AutoCloseable {
             stored.transferTo(0, stored.sizeBytes(), bytes);
             return bytes.toString(UTF_8);
           });
-      link.unloaded = false;
+      link.contentsPending = false;
     }
     return link.target.getBytes(UTF_8);
   }
 
   @Override
   public synchronized void requireAccess(int number, int permissions) {
-    Inode inode = (permissions & WRITE) == 0 ? inode(number) : changeable(number);
+    Inode inode = (permissions & WRITE) == 0 ? inode(number) : requireWritable(number);
     if ((inode.mode >> OWNER_SHIFT & permissions) != permissions) {
       throw Errno.EACCES.errnoException();
     }
   }
 
-  private synchronized Inode changeable(int number) {
+  private synchronized Inode requireWritable(int number) {
     Inode inode = inode(number);
     if (inode.readOnly) {
       throw Errno.EROFS.errnoException();
@@ -307,15 +307,15 @@ public final class ScratchTree implements InodeTree, AutoCloseable {
   }
 
   @Override
-  public FileTree.Handle open(int number, boolean emptied) {
-    if (emptied) {
+  public FileTree.Handle open(int number, boolean truncate) {
+    if (truncate) {
       resize(number, 0);
     }
     synchronized (this) {
       Inode file = inode(number);
       space.takeHeap(HANDLE_BYTES);
       file.handles++;
-      if (emptied) {
+      if (truncate) {
         file.origin = null;
       } else if (file.origin != null) {
         file.origin.opened();
@@ -361,7 +361,7 @@ public final class ScratchTree implements InodeTree, AutoCloseable {
   public void resize(int number, long sizeBytes) {
     Inode file;
     synchronized (this) {
-      file = changeable(number);
+      file = requireWritable(number);
       if (sizeBytes > 0 && file.origin != null) {
         file.origin.opened();
       }
@@ -393,7 +393,7 @@ public final class ScratchTree implements InodeTree, AutoCloseable {
   public synchronized Node link(int number, int folder, String name) {
     Inode inode = inode(number);
     Inode parent = changeFolder(folder);
-    if (inode.readOnly || inode.fixed) {
+    if (inode.readOnly || inode.pinned) {
       throw Errno.EXDEV.errnoException();
     }
     add(parent, name, inode);
@@ -417,7 +417,7 @@ public final class ScratchTree implements InodeTree, AutoCloseable {
     synchronized (this) {
       requireAccess(folder, WRITE | EXECUTE);
       Inode inode = existing(folder, name);
-      if (inode.fixed) {
+      if (inode.pinned) {
         throw Errno.EBUSY.errnoException();
       }
       Inode other = children(inode(toFolder)).get(toName);
@@ -441,7 +441,7 @@ public final class ScratchTree implements InodeTree, AutoCloseable {
 
   @GuardedBy("this")
   private void requireRemovable(Inode inode) {
-    if (inode.fixed) {
+    if (inode.pinned) {
       throw Errno.EBUSY.errnoException();
     }
     if (inode.kind == Entry.Kind.FOLDER && !children(inode).isEmpty()) {
@@ -451,12 +451,12 @@ public final class ScratchTree implements InodeTree, AutoCloseable {
 
   @Override
   public synchronized void setMode(int inode, int mode) {
-    changeable(inode).mode = mode;
+    requireWritable(inode).mode = mode;
   }
 
   @Override
   public synchronized void setModified(int inode, Optional<Instant> modified) {
-    changeable(inode).modified = modified.orElseGet(this::now);
+    requireWritable(inode).modified = modified.orElseGet(this::now);
   }
 
   @Override
@@ -487,7 +487,7 @@ public final class ScratchTree implements InodeTree, AutoCloseable {
     @Override
     public Entry entry() {
       synchronized (ScratchTree.this) {
-        return described(inode).entry();
+        return withAttributesLoaded(inode).entry();
       }
     }
 
@@ -518,7 +518,7 @@ public final class ScratchTree implements InodeTree, AutoCloseable {
         return inode.content.inStore();
       }
       synchronized (ScratchTree.this) {
-        boolean unchanged = inode.unloaded || inode.kind == Entry.Kind.LINK;
+        boolean unchanged = inode.contentsPending || inode.kind == Entry.Kind.LINK;
         return Optional.ofNullable(unchanged ? inode.origin : null);
       }
     }

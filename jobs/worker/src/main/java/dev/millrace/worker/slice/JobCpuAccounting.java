@@ -31,17 +31,17 @@ import java.util.concurrent.TimeUnit;
 final class JobCpuAccounting {
   /// How many jobs that currently have no task on this worker have their usage remembered. The most
   /// recent ones are kept.
-  static final int IDLE_JOBS = 10_000;
+  static final int MAX_IDLE_JOBS = 10_000;
 
   /// The most CPU time that one report can charge beyond the time for which the slot was held.
-  static final long MAX_BESIDE_NANOS = TimeUnit.SECONDS.toNanos(30);
+  static final long MAX_EXTRA_CPU_NANOS = TimeUnit.SECONDS.toNanos(30);
 
   private final Map<JobId, JobCpuUsage> present = new LinkedHashMap<>();
   private final Map<JobId, JobCpuUsage> idle =
       new LinkedHashMap<>() {
         @Override
         protected boolean removeEldestEntry(Map.Entry<JobId, JobCpuUsage> eldest) {
-          return size() > IDLE_JOBS;
+          return size() > MAX_IDLE_JOBS;
         }
       };
   private final int slots;
@@ -107,19 +107,19 @@ final class JobCpuAccounting {
   }
 
   /// Called when a pipeline of the job starts waiting, before it is counted as waiting.
-  void want(JobCpuUsage usage) {
+  void startWaiting(JobCpuUsage usage) {
     if (usage.waiting == 0) {
-      lift(usage);
+      raiseToVirtualTimes(usage);
     }
   }
 
-  private void lift(JobCpuUsage usage) {
+  private void raiseToVirtualTimes(JobCpuUsage usage) {
     int level = usage.level;
-    paceNanos[level] = Math.max(paceNanos[level], virtualPaceNanos - savedNanos(level));
+    paceNanos[level] = Math.max(paceNanos[level], virtualPaceNanos - creditNanos(level));
     usage.servedNanos = Math.max(usage.servedNanos, virtualServedNanos[level]);
   }
 
-  private long savedNanos(int level) {
+  private long creditNanos(int level) {
     return level == 0 ? QueueLevels.SMALL_QUANTUM_NANOS * slots : 0;
   }
 
@@ -142,7 +142,7 @@ final class JobCpuAccounting {
     if (passed > 0) {
       for (JobCpuUsage usage : present.values()) {
         if (usage.running > 0) {
-          hold(usage, passed * usage.running, contended);
+          chargeSlotTime(usage, passed * usage.running, contended);
         }
       }
     }
@@ -150,9 +150,10 @@ final class JobCpuAccounting {
 
   /// Charges a job for slot time, dividing it among the levels that the job passes through.
   /// Otherwise a long slice that began at level 0 would count against all small jobs.
-  private void hold(JobCpuUsage usage, long nanos, boolean contended) {
+  private void chargeSlotTime(JobCpuUsage usage, long nanos, boolean contended) {
     for (long left = nanos; left > 0; ) {
-      long part = Math.min(left, QueueLevels.roomNanos(usage.priority, usage.chargedNanos()));
+      long part =
+          Math.min(left, QueueLevels.nanosToNextLevel(usage.priority, usage.chargedNanos()));
       usage.unreportedNanos += part;
       if (contended) {
         serve(usage, part);
@@ -173,9 +174,9 @@ final class JobCpuAccounting {
   ///
   /// @param contended whether a pipeline is waiting
   void report(JobCpuUsage usage, long heldNanos, long cpuNanos, boolean contended) {
-    long beside = Math.clamp(cpuNanos - heldNanos, 0, MAX_BESIDE_NANOS);
-    hold(usage, beside, contended);
-    usage.unreportedNanos -= heldNanos + beside;
+    long extraCpuNanos = Math.clamp(cpuNanos - heldNanos, 0, MAX_EXTRA_CPU_NANOS);
+    chargeSlotTime(usage, extraCpuNanos, contended);
+    usage.unreportedNanos -= heldNanos + extraCpuNanos;
     usage.usedNanos += cpuNanos;
     relevel(usage);
   }
@@ -185,7 +186,7 @@ final class JobCpuAccounting {
     if (level != usage.level) {
       usage.level = level;
       usage.servedNanos = 0;
-      lift(usage);
+      raiseToVirtualTimes(usage);
     }
   }
 
@@ -216,7 +217,7 @@ final class JobCpuAccounting {
           usage.servedNanos,
           virtualServedNanos[usage.level]);
       Check.that(
-          paceNanos[usage.level] >= virtualPaceNanos - savedNanos(usage.level),
+          paceNanos[usage.level] >= virtualPaceNanos - creditNanos(usage.level),
           "level %d: waits at %d, and one was let in at %d",
           usage.level,
           paceNanos[usage.level],
@@ -227,6 +228,6 @@ final class JobCpuAccounting {
   /// Checks that `usages` are exactly those with pipelines.
   void verify(Set<JobCpuUsage> usages) {
     Check.that(Set.copyOf(present.values()).equals(usages), "%d jobs present", present.size());
-    Check.that(idle.size() <= IDLE_JOBS, "%d idle jobs", idle.size());
+    Check.that(idle.size() <= MAX_IDLE_JOBS, "%d idle jobs", idle.size());
   }
 }

@@ -21,7 +21,7 @@ final class QueueLevels {
   /// small jobs take turns quickly.
   static final long SMALL_QUANTUM_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-  private static final long[] FROM_NANOS = {
+  private static final long[] LEVEL_START_NANOS = {
     0,
     TimeUnit.SECONDS.toNanos(1),
     TimeUnit.SECONDS.toNanos(10),
@@ -36,19 +36,19 @@ final class QueueLevels {
   /// Returns the level of a job with the given charged time.
   static int of(long chargedNanos) {
     int level = COUNT - 1;
-    while (chargedNanos < FROM_NANOS[level] && level > 0) {
+    while (chargedNanos < LEVEL_START_NANOS[level] && level > 0) {
       level--;
     }
     return level;
   }
 
   /// Returns how much more real time a job may use before it moves to the next level.
-  static long roomNanos(Priority priority, long chargedNanos) {
+  static long nanosToNextLevel(Priority priority, long chargedNanos) {
     int next = of(chargedNanos) + 1;
     if (next == COUNT) {
       return Long.MAX_VALUE;
     }
-    long charged = FROM_NANOS[next] - chargedNanos;
+    long charged = LEVEL_START_NANOS[next] - chargedNanos;
     return switch (priority) {
       case LOW -> Math.ceilDiv(charged, PRIORITY_FACTOR);
       case NORMAL -> charged;

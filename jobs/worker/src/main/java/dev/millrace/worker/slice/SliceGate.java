@@ -105,7 +105,7 @@ public final class SliceGate {
   boolean asksToGiveWay(SlotHandle handle, OptionalLong cpuNanos) {
     lock.lock();
     try {
-      SliceQueue.Entry entry = atWork(handle);
+      SliceQueue.Entry entry = runningEntry(handle);
       if (entry == null) {
         return false;
       }
@@ -115,7 +115,7 @@ public final class SliceGate {
         return true;
       }
       queue.renew(entry, now);
-      changed(now);
+      grantAndSignal(now);
       return false;
     } finally {
       lock.unlock();
@@ -128,7 +128,7 @@ public final class SliceGate {
   long giveWay(SlotHandle handle) {
     lock.lock();
     try {
-      SliceQueue.Entry entry = atWork(handle);
+      SliceQueue.Entry entry = runningEntry(handle);
       if (entry == null) {
         return 0;
       }
@@ -147,14 +147,14 @@ public final class SliceGate {
   boolean goOutside(SlotHandle handle, OptionalLong cpuNanos) {
     lock.lock();
     try {
-      SliceQueue.Entry entry = atWork(handle);
+      SliceQueue.Entry entry = runningEntry(handle);
       if (entry == null) {
         return false;
       }
       long now = clock.nanoTime();
       report(entry, cpuNanos, now);
       queue.goOutside(entry, now);
-      changed(now);
+      grantAndSignal(now);
       return true;
     } finally {
       lock.unlock();
@@ -204,7 +204,7 @@ public final class SliceGate {
     }
   }
 
-  private static SliceQueue.@Nullable Entry atWork(SlotHandle handle) {
+  private static SliceQueue.@Nullable Entry runningEntry(SlotHandle handle) {
     SliceQueue.Entry entry = handle.entry;
     return entry != null
             && (entry.state() == SliceQueue.State.RUNNING || entry.state() == SliceQueue.State.LATE)
@@ -222,13 +222,13 @@ public final class SliceGate {
     queue.remove(entry, now);
     handles.remove(entry);
     handle.entry = null;
-    changed(now);
+    grantAndSignal(now);
   }
 
   /// Waits until the pipeline has a slot. If it is abandoned first, it is removed from the queue.
   @GuardedBy("lock")
   private long awaitSlot(SlotHandle handle, SliceQueue.Entry entry, long since) {
-    changed(since);
+    grantAndSignal(since);
     long now = since;
     while (entry.state() == SliceQueue.State.WAITING && !handle.abandoned) {
       long nanos = Math.max(queue.nextRevokeNanos(now) - now, MIN_WAIT_NANOS);
@@ -236,7 +236,7 @@ public final class SliceGate {
       Waits.uninterrupted(() -> handle.changed.awaitNanos(nanos));
       now = clock.nanoTime();
       if (queue.revokeLate(now)) {
-        changed(now);
+        grantAndSignal(now);
       }
     }
     if (entry.state() == SliceQueue.State.WAITING) {
@@ -246,7 +246,7 @@ public final class SliceGate {
   }
 
   @GuardedBy("lock")
-  private void changed(long now) {
+  private void grantAndSignal(long now) {
     for (SliceQueue.Entry entry : queue.grant(now)) {
       SlotHandle granted = Objects.requireNonNull(handles.get(entry));
       granted.slot = entry.slot();

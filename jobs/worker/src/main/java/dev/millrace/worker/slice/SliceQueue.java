@@ -71,8 +71,8 @@ final class SliceQueue {
     private State state = State.WAITING;
     private int slot;
     private boolean cameBack;
-    private boolean asked; // whether it must yield at its next check
-    private long sliceNanos; // when its quantum began
+    private boolean askedToYield; // whether it must yield at its next check
+    private long quantumStartNanos; // when its quantum began
     private long heldFromNanos;
     private long heldNanos; // unreported time before heldFromNanos
     private volatile long lookNanos;
@@ -97,7 +97,7 @@ final class SliceQueue {
     }
 
     /// The time at which the pipeline must next check whether to yield. Any thread may read it.
-    long lookNanos() {
+    long nextCheckNanos() {
       return lookNanos;
     }
 
@@ -107,7 +107,7 @@ final class SliceQueue {
     }
 
     private long quantumEndNanos() {
-      return sliceNanos + QueueLevels.quantumNanos(usage.level);
+      return quantumStartNanos + QueueLevels.quantumNanos(usage.level);
     }
   }
 
@@ -115,7 +115,7 @@ final class SliceQueue {
   private final JobCpuAccounting accounting;
   private final Comparator<Entry> order;
   private final List<Entry> entries = new ArrayList<>();
-  private final BitSet taken = new BitSet();
+  private final BitSet takenSlots = new BitSet();
   private int waiting;
   private int running;
   private int late;
@@ -131,24 +131,24 @@ final class SliceQueue {
             .thenComparingLong(entry -> entry.arrival);
   }
 
-  private void settle(long now) {
+  private void chargeUpTo(long now) {
     accounting.chargeRunningJobs(now, waiting > 0);
   }
 
   /// Adds a new pipeline in the WAITING state.
   Entry add(JobId job, Priority priority, long now) {
-    settle(now);
+    chargeUpTo(now);
     JobCpuUsage usage = accounting.open(job, priority);
     Entry entry = new Entry(usage, ++arrivals);
     entries.add(entry);
-    accounting.want(usage);
+    accounting.startWaiting(usage);
     count(usage, State.WAITING, 1);
     return entry;
   }
 
   /// Gives the free slots to the highest-ranked waiting pipelines, and returns them.
   List<Entry> grant(long now) {
-    settle(now);
+    chargeUpTo(now);
     List<Entry> granted = new ArrayList<>();
     while (running < slots && waiting > 0) {
       Entry next =
@@ -156,8 +156,8 @@ final class SliceQueue {
       accounting.dispatched(next.usage);
       move(next, State.RUNNING, now);
       next.cameBack = false;
-      next.asked = false;
-      next.sliceNanos = now;
+      next.askedToYield = false;
+      next.quantumStartNanos = now;
       next.lookNanos = next.quantumEndNanos();
       next.usage.turn = ++turns;
       granted.add(next);
@@ -169,7 +169,7 @@ final class SliceQueue {
   ///
   /// @param cpuNanos the CPU time of the pipeline's thread and its external processes
   void report(Entry entry, long cpuNanos, long now) {
-    settle(now);
+    chargeUpTo(now);
     long held = entry.heldNanos(now);
     entry.heldNanos = 0;
     entry.heldFromNanos = now;
@@ -178,7 +178,7 @@ final class SliceQueue {
 
   /// Whether a pipeline that is RUNNING or LATE has to give way now.
   boolean givesWay(Entry entry, long now) {
-    settle(now);
+    chargeUpTo(now);
     return entry.state == State.LATE || mustYield(entry, now);
   }
 
@@ -210,21 +210,21 @@ final class SliceQueue {
     Check.that(entry.state == State.RUNNING, "renewed in %s", entry.state);
     if (now - entry.quantumEndNanos() >= 0) {
       accounting.dispatched(entry.usage);
-      entry.sliceNanos = now;
+      entry.quantumStartNanos = now;
     }
   }
 
   /// Releases a pipeline's slot, and queues it for another.
   void requeue(Entry entry, long now) {
     requireAtWork(entry);
-    settle(now);
+    chargeUpTo(now);
     move(entry, State.WAITING, now);
   }
 
   /// Releases a pipeline's slot without queueing it.
   void goOutside(Entry entry, long now) {
     requireAtWork(entry);
-    settle(now);
+    chargeUpTo(now);
     move(entry, State.OUTSIDE, now);
   }
 
@@ -236,7 +236,7 @@ final class SliceQueue {
   /// Queues an OUTSIDE pipeline for a slot again.
   void comeBack(Entry entry, long now) {
     Check.that(entry.state == State.OUTSIDE, "back from %s", entry.state);
-    settle(now);
+    chargeUpTo(now);
     entry.cameBack = true;
     move(entry, State.WAITING, now);
   }
@@ -244,7 +244,7 @@ final class SliceQueue {
   /// Removes a pipeline. Its job's usage is remembered.
   void remove(Entry entry, long now) {
     Check.that(entry.state != State.GONE, "ended twice");
-    settle(now);
+    chargeUpTo(now);
     move(entry, State.GONE, now);
     accounting.report(entry.usage, entry.heldNanos, 0, false);
     entry.heldNanos = 0;
@@ -258,7 +258,7 @@ final class SliceQueue {
   ///
   /// @return whether any slot was revoked, in which case [#grant] has one to give
   boolean revokeLate(long now) {
-    settle(now);
+    chargeUpTo(now);
     int revoked = 0;
     for (Entry entry : entries) {
       if (entry.state == State.RUNNING
@@ -274,25 +274,25 @@ final class SliceQueue {
   /// Sets the time at which each running pipeline must next check whether to yield. Call this after
   /// every other change.
   void plan(long now) {
-    settle(now);
+    chargeUpTo(now);
     for (Entry entry : entries) {
       if (entry.state == State.RUNNING) {
-        entry.lookNanos = nextLook(entry, now);
+        entry.lookNanos = nextCheckTime(entry, now);
       }
     }
   }
 
-  private long nextLook(Entry entry, long now) {
-    boolean asked = entry.asked;
-    entry.asked = mustYield(entry, now);
-    if (entry.asked) {
-      return asked && entry.lookNanos - now < 0 ? entry.lookNanos : now;
+  private long nextCheckTime(Entry entry, long now) {
+    boolean askedToYield = entry.askedToYield;
+    entry.askedToYield = mustYield(entry, now);
+    if (entry.askedToYield) {
+      return askedToYield && entry.lookNanos - now < 0 ? entry.lookNanos : now;
     }
     long left = entry.quantumEndNanos() - now;
-    boolean pressed =
+    boolean urgentWaiter =
         entries.stream()
             .anyMatch(other -> other.state == State.WAITING && cannotWaitFor(entry, other));
-    return now + Math.max(0, pressed ? Math.min(left, RECHECK_NANOS) : left);
+    return now + Math.max(0, urgentWaiter ? Math.min(left, RECHECK_NANOS) : left);
   }
 
   /// Returns the earliest time at which [#revokeLate] may have work to do, if nothing changes
@@ -324,14 +324,14 @@ final class SliceQueue {
     JobCpuUsage usage = entry.usage;
     if (entry.state == State.RUNNING) {
       entry.heldNanos += now - entry.heldFromNanos;
-      taken.clear(entry.slot);
+      takenSlots.clear(entry.slot);
     }
     if (to == State.RUNNING) {
-      entry.slot = taken.nextClearBit(1);
-      taken.set(entry.slot);
+      entry.slot = takenSlots.nextClearBit(1);
+      takenSlots.set(entry.slot);
     }
     if (to == State.WAITING) {
-      accounting.want(usage);
+      accounting.startWaiting(usage);
     }
     count(usage, entry.state, -1);
     count(usage, to, 1);
@@ -359,7 +359,10 @@ final class SliceQueue {
     Check.that(running <= slots, "%d of %d slots", running, slots);
     Check.that(count(State.WAITING) == waiting, "%d waiting", waiting);
     Check.that(count(State.RUNNING) == running, "%d running", running);
-    Check.that(taken.cardinality() == running && taken.length() <= slots + 1, "slots %s", taken);
+    Check.that(
+        takenSlots.cardinality() == running && takenSlots.length() <= slots + 1,
+        "slots %s",
+        takenSlots);
     Check.that(count(State.LATE) == late, "%d late", late);
     Check.that(count(State.GONE) == 0, "one that ended is still there");
     Map<JobCpuUsage, List<Entry>> byJob = new LinkedHashMap<>();

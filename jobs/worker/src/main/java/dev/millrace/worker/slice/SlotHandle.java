@@ -74,7 +74,7 @@ public final class SlotHandle {
     }
     SliceQueue.Entry current = entry;
     if (current != null
-        && gate.now() - current.lookNanos() >= 0
+        && gate.now() - current.nextCheckNanos() >= 0
         && gate.asksToGiveWay(this, takeCpuNanos())) {
       giveWay();
     }
@@ -86,7 +86,9 @@ public final class SlotHandle {
     parked = Thread.currentThread();
     SliceQueue.Entry current = entry;
     long nanos =
-        gate.contended() && current != null ? current.lookNanos() - gate.now() : MAX_PARK_NANOS;
+        gate.contended() && current != null
+            ? current.nextCheckNanos() - gate.now()
+            : MAX_PARK_NANOS;
     if (!abandoned) {
       LockSupport.parkNanos(Math.clamp(nanos, MIN_PARK_NANOS, MAX_PARK_NANOS));
     }
@@ -113,7 +115,7 @@ public final class SlotHandle {
 
   /// Runs an action that blocks for a long time without using the CPU, and meanwhile yields the
   /// slot if another pipeline wants it. A pipeline with external work keeps its slot.
-  public void outside(Runnable action) {
+  public void runWithoutSlot(Runnable action) {
     if (!gate.contended()
         || !Thread.currentThread().equals(owner)
         || externalWork != null
@@ -195,11 +197,11 @@ public final class SlotHandle {
   private OptionalLong takeCpuNanos() {
     OptionalLong before = threadCpuNanos;
     threadCpuNanos = gate.cpu().ofThisThread();
-    long beside = takeCompanionNanos() + dismissedCpuNanos;
+    long externalNanos = takeCompanionNanos() + dismissedCpuNanos;
     dismissedCpuNanos = 0;
-    chargedCpuNanos += threadCpuNanos.orElse(0) - before.orElse(0) + beside;
+    chargedCpuNanos += threadCpuNanos.orElse(0) - before.orElse(0) + externalNanos;
     return before.isPresent() && threadCpuNanos.isPresent()
-        ? OptionalLong.of(threadCpuNanos.getAsLong() - before.getAsLong() + beside)
+        ? OptionalLong.of(threadCpuNanos.getAsLong() - before.getAsLong() + externalNanos)
         : OptionalLong.empty();
   }
 

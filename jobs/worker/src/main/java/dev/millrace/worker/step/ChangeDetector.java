@@ -36,7 +36,7 @@ final class ChangeDetector {
   private final List<NewFile> newFiles = new ArrayList<>();
   private final List<Copied> copied = new ArrayList<>();
   private final Set<ObjectKey> removed = new LinkedHashSet<>();
-  private final Set<ObjectKey> stored = new HashSet<>();
+  private final Set<ObjectKey> writtenKeys = new HashSet<>();
   private final Set<String> mountPoints;
 
   /// @param mountPoints the paths of all binds and temporary folders. Each hides whatever the
@@ -56,7 +56,7 @@ final class ChangeDetector {
   /// Returns the removed keys. A key that is visible through two binds is kept if it was changed in
   /// one and removed in the other.
   List<ObjectKey> removed() {
-    return removed.stream().filter(key -> !stored.contains(key)).toList();
+    return removed.stream().filter(key -> !writtenKeys.contains(key)).toList();
   }
 
   /// Adds the changes to one writable bind.
@@ -100,11 +100,11 @@ final class ChangeDetector {
     FileAttributes attributes = attributes(after.entry());
     if (after.source().orElse(null) instanceof Snapshot.PinnedFile source) {
       if (!source.equals(before) || !attributes.equals(attributes(source.entry()))) {
-        claim(key);
+        recordWrittenKey(key);
         copied.add(new Copied(key, source.version(), attributes));
       }
     } else {
-      claim(key);
+      recordWrittenKey(key);
       newFiles.add(new NewFile(key, after, attributes));
     }
   }
@@ -129,34 +129,34 @@ final class ChangeDetector {
     Map<String, ? extends TreeEntry> now = after.children();
     Set<String> names = new TreeSet<>(old.keySet());
     names.addAll(now.keySet());
-    boolean occupied = false;
+    boolean hasChildren = false;
     for (String name : names) {
-      occupied |=
+      hasChildren |=
           mountPoints.contains(path + "/" + name)
               ? old.containsKey(name)
               : compare(path + "/" + name, prefix + name, old.get(name), now.get(name));
     }
     int oldMode = before == null ? Snapshot.FOLDER_MODE : before.entry().mode();
     boolean needsMarker = (entry.mode() & FileAttributes.MODE_BITS) != oldMode;
-    if (!occupied && before != null && before.hasMarker()) {
+    if (!hasChildren && before != null && before.hasMarker()) {
       needsMarker |= !entry.modified().equals(before.entry().modified());
-    } else if (!occupied) {
+    } else if (!hasChildren) {
       needsMarker |= !bound || !old.isEmpty();
     }
-    if (needsMarker && !prefix.isEmpty() && !stored.contains(new ObjectKey(prefix))) {
-      claim(new ObjectKey(prefix));
+    if (needsMarker && !prefix.isEmpty() && !writtenKeys.contains(new ObjectKey(prefix))) {
+      recordWrittenKey(new ObjectKey(prefix));
       newFiles.add(new NewFile(new ObjectKey(prefix), after, attributes(entry)));
     }
   }
 
-  private void claim(ObjectKey key) {
-    if (!stored.add(key)) {
+  private void recordWrittenKey(ObjectKey key) {
+    if (!writtenKeys.add(key)) {
       throw new MillraceException(
           ErrorCode.BAD_INPUT,
           "file '%s': the step changed it through two different binds: bind it only once"
               .formatted(Text.printable(key.value())));
     }
-    if (stored.size() > PublishFiles.FILES) {
+    if (writtenKeys.size() > PublishFiles.FILES) {
       throw new MillraceException(
           ErrorCode.TOO_LARGE,
           "step: it wrote or renamed more than %s files, which is the limit for one job: write fewer, or pack them into an archive"

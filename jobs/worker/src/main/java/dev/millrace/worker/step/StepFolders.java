@@ -83,7 +83,7 @@ final class StepFolders implements AutoCloseable {
   ///
   /// @param progress is called regularly while files are copied
   ImageRoot mountIn(ImageRoot image, String workingFolder, Runnable progress) {
-    return explained(() -> {
+    return withTreeFailure(() -> {
       var files = new ImageFiles(image.host());
       attachAll();
       NavigableSet<String> needed = new TreeSet<>(paths);
@@ -92,7 +92,7 @@ final class StepFolders implements AutoCloseable {
         tree.makeFolders(workingFolder);
         needed.add(workingFolder);
       }
-      Path host = show(progress);
+      Path host = expose(progress);
       if (copy != null && !isBind(MountPoints.TMP)) {
         needed.remove(MountPoints.TMP); // It stays in memory, where it needs no encryption.
       }
@@ -118,7 +118,7 @@ final class StepFolders implements AutoCloseable {
   }
 
   /// Exposes the tree through FUSE, or else as a copy, and returns the local path of its root.
-  private Path show(Runnable progress) {
+  private Path expose(Runnable progress) {
     mounted = scratch.show(sandbox.scratchMountPoint(), tree).orElse(null);
     if (mounted != null) {
       return mounted.path();
@@ -165,7 +165,7 @@ final class StepFolders implements AutoCloseable {
 
   /// Returns what the command has changed. All of its processes must have ended.
   ChangeDetector changes() {
-    return explained(() -> {
+    return withTreeFailure(() -> {
       var changes = new ChangeDetector(paths);
       TreeEntry root = copy == null ? tree.root() : copy.root();
       for (Step.Bind bind : step.writableBinds()) {
@@ -189,7 +189,7 @@ final class StepFolders implements AutoCloseable {
 
   /// Runs work that uses the tree. If the tree has had a disk or store failure, that failure is
   /// thrown as the real cause.
-  <T> T explained(Supplier<T> work) {
+  <T> T withTreeFailure(Supplier<T> work) {
     try {
       requireIntact();
       T result = work.get();

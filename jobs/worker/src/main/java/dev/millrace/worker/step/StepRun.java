@@ -93,7 +93,7 @@ public final class StepRun {
           status,
           stdout.asStream(),
           stderr.asStream(),
-          folders.explained(() -> writer.store(changes.newFiles())),
+          folders.withTreeFailure(() -> writer.store(changes.newFiles())),
           changes.copied(),
           changes.removed(),
           snapshot.opened());

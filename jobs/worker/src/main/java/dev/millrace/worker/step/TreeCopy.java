@@ -98,8 +98,8 @@ final class TreeCopy implements AutoCloseable {
       }
     }
     if (ProcessUser.isRoot()) {
-      Files.setAttribute(to, "unix:uid", RunAs.OUTSIDE, NOFOLLOW_LINKS);
-      Files.setAttribute(to, "unix:gid", RunAs.OUTSIDE, NOFOLLOW_LINKS);
+      Files.setAttribute(to, "unix:uid", RunAs.UNPRIVILEGED_HOST_ID, NOFOLLOW_LINKS);
+      Files.setAttribute(to, "unix:gid", RunAs.UNPRIVILEGED_HOST_ID, NOFOLLOW_LINKS);
     }
     Files.getFileAttributeView(to, BasicFileAttributeView.class, NOFOLLOW_LINKS)
         .setTimes(FileTime.from(entry.modified()), null, null);

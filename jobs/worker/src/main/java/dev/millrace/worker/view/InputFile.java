@@ -43,11 +43,11 @@ public final class InputFile implements StoredFile {
   @Override
   public void transferTo(long offset, long length, OutputStream sink) {
     for (long done = 0; done < length; ) {
-      done += step(offset + done, (int) Math.min(buffer.length, length - done), sink);
+      done += copyBlock(offset + done, (int) Math.min(buffer.length, length - done), sink);
     }
   }
 
-  private synchronized int step(long offset, int length, OutputStream sink) {
+  private synchronized int copyBlock(long offset, int length, OutputStream sink) {
     if (closed) {
       throw new MillraceException(ErrorCode.CANCELLED, "input: its run has ended: read it earlier");
     }

@@ -27,7 +27,7 @@ final class LazyMount implements AutoCloseable {
   private final MountPoint point;
   private final Mount.Use use;
   private final Supplier<Owner> owner;
-  private final Consumer<Optional<String>> outcomes;
+  private final Consumer<Optional<String>> mountResultListener;
 
   @GuardedBy("this")
   private @Nullable Mount mount;
@@ -38,14 +38,15 @@ final class LazyMount implements AutoCloseable {
   @GuardedBy("this")
   private long nextTryNanos = Clock.system().nanoTime();
 
-  /// @param outcomes receives the reason for each failed mount, and empty for each successful one
+  /// @param mountResultListener receives the reason for each failed mount, and empty for each
+  ///   successful one
   LazyMount(
       FileTree tree,
       MountPoint point,
       Mount.Use use,
       Supplier<Owner> owner,
-      Consumer<Optional<String>> outcomes) {
-    this.outcomes = outcomes;
+      Consumer<Optional<String>> mountResultListener) {
+    this.mountResultListener = mountResultListener;
     this.tree = tree;
     this.point = point;
     this.use = use;
@@ -53,7 +54,7 @@ final class LazyMount implements AutoCloseable {
   }
 
   /// Mounts the file system if it isn't mounted yet. Returns false if FUSE doesn't work.
-  synchronized boolean ensure() {
+  synchronized boolean ensureMounted() {
     return mounted() || (Clock.system().nanoTime() - nextTryNanos >= 0 && mount().isEmpty());
   }
 
@@ -83,13 +84,13 @@ final class LazyMount implements AutoCloseable {
     try {
       mount = Mount.start(tree, point, use, owner, LazyMount::log);
       generation++;
-      outcomes.accept(Optional.empty());
+      mountResultListener.accept(Optional.empty());
       nextTryNanos = Clock.system().nanoTime();
       return Optional.empty();
     } catch (MillraceException e) {
       LOG.warn("event=fuse-unavailable reason=\"{}\"", e.getMessage());
       nextTryNanos = Clock.system().nanoTime() + RETRY_AFTER.toNanos();
-      outcomes.accept(Optional.of(String.valueOf(e.getMessage())));
+      mountResultListener.accept(Optional.of(String.valueOf(e.getMessage())));
       return Optional.of(e);
     }
   }
@@ -101,7 +102,7 @@ final class LazyMount implements AutoCloseable {
     }
   }
 
-  /// Unmounts, until the next call of [#ensure].
+  /// Unmounts, until the next call of [#ensureMounted].
   @Override
   public synchronized void close() {
     if (mount != null) {

@@ -140,7 +140,7 @@ final class MemoryInputs {
     Optional<Path> reused = emptyFolders.get().filter(folder -> folder.startsWith(parent));
     Path folder = reused.orElseGet(() -> parent.resolve(randomNames.get()));
     Copy copy = new Copy(folder, inputs.keySet(), reservedBytes);
-    boolean whole = false;
+    boolean complete = false;
     try {
       if (reused.isEmpty()) {
         Files.setPosixFilePermissions(Files.createDirectory(folder), mode("rwxr-xr-x"));
@@ -149,7 +149,7 @@ final class MemoryInputs {
         write(input.getValue(), folder.resolve(input.getKey()));
       }
       Files.setLastModifiedTime(folder, MODIFIED);
-      whole = true;
+      complete = true;
       return Optional.of(copy);
     } catch (IOException _) {
       return Optional.empty();
@@ -159,7 +159,7 @@ final class MemoryInputs {
       }
       return Optional.empty();
     } finally {
-      if (!whole) {
+      if (!complete) {
         copy.remove();
       }
     }
@@ -184,7 +184,7 @@ final class MemoryInputs {
         root = createRoot();
       } catch (IOException e) {
         LOG.info("event=memory-inputs-unavailable folder={} reason=\"{}\"", tmpfs, e.toString());
-        removeRemains(viewFolder);
+        removeLeftovers(viewFolder);
         unusable = true;
         root = null;
       }
@@ -205,7 +205,7 @@ final class MemoryInputs {
     Files.createDirectory(folder, PosixFilePermissions.asFileAttribute(mode("rwx------")));
     requireExecutableFiles(folder);
     if (ProcessUser.isRoot()) { // Other users run their programs themselves, and may share a group.
-      Files.setAttribute(folder, "unix:gid", RunAs.OUTSIDE);
+      Files.setAttribute(folder, "unix:gid", RunAs.UNPRIVILEGED_HOST_ID);
       Files.setPosixFilePermissions(folder, mode("rwx--x---"));
     }
     return folder;
@@ -230,7 +230,7 @@ final class MemoryInputs {
   }
 
   /// Removes the root that this process, or a killed one, has created for a view folder.
-  static void removeRemains(Path viewFolder) {
+  static void removeLeftovers(Path viewFolder) {
     Path link = viewFolder.resolve(LINK);
     try {
       if (Files.isSymbolicLink(link)) {

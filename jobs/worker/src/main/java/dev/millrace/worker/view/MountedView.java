@@ -12,7 +12,7 @@ import java.util.concurrent.locks.ReentrantLock;
 /// Exposes a [View] (a read-only set of stored files) as a local folder that a command can read: in
 /// the FUSE mount if possible, and otherwise as a copy. Thread-safe.
 final class MountedView implements AutoCloseable {
-  private static final long LOOK_MILLIS = 50;
+  private static final long POLL_MILLIS = 50;
 
   private final View view;
   private final String name;
@@ -62,7 +62,7 @@ final class MountedView implements AutoCloseable {
   /// task may need it.
   private void lock(TaskContext context) {
     try {
-      while (!copying.tryLock(LOOK_MILLIS, TimeUnit.MILLISECONDS)) {
+      while (!copying.tryLock(POLL_MILLIS, TimeUnit.MILLISECONDS)) {
         context.check();
       }
     } catch (InterruptedException e) {
@@ -73,7 +73,7 @@ final class MountedView implements AutoCloseable {
   /// Removes the files of a view that has no subfolders, but keeps the folder for [#next].
   ///
   /// @return false if the folder can't be reused
-  boolean empty() {
+  boolean clearForReuse() {
     boolean mounted = mount.hide(name);
     view.close();
     if (!copied) {

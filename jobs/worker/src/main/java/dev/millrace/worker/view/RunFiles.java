@@ -35,22 +35,22 @@ public final class RunFiles implements AutoCloseable {
 
   /// Adds a view, which is mounted at `inside` in the sandbox.
   ///
-  /// @param end the cleanup to perform after the run. It is registered even if this call fails
-  void add(MountedView placed, String inside, TaskContext context, Runnable end) {
-    exposedFiles.add(new ExposedFile(readCheck(placed.view()), end));
+  /// @param cleanUp the cleanup to perform after the run. It is registered even if this call fails
+  void add(MountedView placed, String inside, TaskContext context, Runnable cleanUp) {
+    exposedFiles.add(new ExposedFile(readCheck(placed.view()), cleanUp));
     folders.add(new ReadOnlyFolder(placed.folder(context), inside));
   }
 
-  /// Adds a view that has its folder already. `end` runs when the run has ended.
-  void add(View view, Path folder, String inside, Runnable end) {
-    add(folder, inside, readCheck(view), end);
+  /// Adds a view that has its folder already. `cleanUp` runs when the run has ended.
+  void add(View view, Path folder, String inside, Runnable cleanUp) {
+    add(folder, inside, readCheck(view), cleanUp);
   }
 
   /// Adds a folder, which is mounted at `inside` in the sandbox.
   ///
   /// @param check throws if the run may not have been able to read the folder's files
-  void add(Path folder, String inside, Runnable check, Runnable end) {
-    exposedFiles.add(new ExposedFile(check, end));
+  void add(Path folder, String inside, Runnable check, Runnable cleanUp) {
+    exposedFiles.add(new ExposedFile(check, cleanUp));
     folders.add(new ReadOnlyFolder(folder, inside));
   }
 
@@ -80,7 +80,7 @@ public final class RunFiles implements AutoCloseable {
 
   /// Throws the error of any read that failed during the run. The command only got an error number,
   /// and may have mistaken it for the end of the file.
-  public void requireGoodReads() {
+  public void requireNoFailedReads() {
     exposedFiles.forEach(one -> one.check().run());
   }
 

@@ -41,15 +41,15 @@ final class View implements FileTree, AutoCloseable {
 
   /// The limit on cached file records. A small file's record contains its bytes, so those of a
   /// large folder can't all stay in memory.
-  private static final int MAX_FOUND = 2000;
+  private static final int MAX_CACHED_FILES = 2000;
 
   private final BlockCache cache;
   private final Deadline deadline = new Deadline(IDLE_TIMEOUT, Clock.system());
   private final Map<String, StoredFile> given = new ConcurrentHashMap<>();
-  private final LruMap<String, StoredFile> found = new LruMap<>(MAX_FOUND);
+  private final LruMap<String, StoredFile> fileCache = new LruMap<>(MAX_CACHED_FILES);
   private final DirectReads directReads = new DirectReads();
   private volatile NavigableSet<String> paths;
-  private volatile boolean forRanges;
+  private volatile boolean randomAccess;
   private volatile Function<String, StoredFile> finder;
   private volatile @Nullable MillraceException failure;
 
@@ -71,7 +71,7 @@ final class View implements FileTree, AutoCloseable {
   /// Gives an empty view the inputs of a [Subprocess]. Call this before the process looks into the
   /// view.
   void fill(Map<String, StoredFile> files) {
-    forRanges = true;
+    randomAccess = true;
     given.putAll(files);
     paths = new TreeSet<>(files.keySet());
   }
@@ -87,15 +87,15 @@ final class View implements FileTree, AutoCloseable {
   }
 
   StoredFile file(String path) {
-    StoredFile file = found.get(path).orElse(given.get(path));
+    StoredFile file = fileCache.get(path).orElse(given.get(path));
     if (file == null) {
       file = deadline.call(Text.printable(path), _ -> finder.apply(path));
-      found.put(path, file);
+      fileCache.put(path, file);
     }
     return file;
   }
 
-  private StoredFile noted(String path) {
+  private StoredFile fileOrRecordFailure(String path) {
     if (!paths.contains(path)) {
       throw Errno.ENOENT.errnoException();
     }
@@ -115,7 +115,7 @@ final class View implements FileTree, AutoCloseable {
   @Override
   public Entry stat(String path) {
     return !path.isEmpty() && under(path).isEmpty()
-        ? new Entry(Entry.Kind.FILE, noted(path).sizeBytes(), MODIFIED, FILE_MODE, 1)
+        ? new Entry(Entry.Kind.FILE, fileOrRecordFailure(path).sizeBytes(), MODIFIED, FILE_MODE, 1)
         : FOLDER;
   }
 
@@ -131,7 +131,7 @@ final class View implements FileTree, AutoCloseable {
 
   @Override
   public Handle openToRead(String path) {
-    StoredFile file = noted(path);
+    StoredFile file = fileOrRecordFailure(path);
     BlockCache.Source source =
         (offset, length, sink) ->
             deadline.call(
@@ -141,10 +141,10 @@ final class View implements FileTree, AutoCloseable {
                   return length;
                 });
     Handle blocks =
-        forRanges
+        randomAccess
             ? cache.openForRanges(file.sizeBytes(), source)
             : cache.open(file.sizeBytes(), source);
-    boolean direct = forRanges && directReads.shouldBypassCache(path, file.sizeBytes());
+    boolean direct = randomAccess && directReads.shouldBypassCache(path, file.sizeBytes());
     return new Handle() {
       @Override
       public boolean bypassesPageCache() {

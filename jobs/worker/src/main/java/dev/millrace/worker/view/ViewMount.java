@@ -32,7 +32,7 @@ final class ViewMount implements FileTree, AutoCloseable {
   ///   this name
   /// @return the view's folder, or empty if FUSE doesn't work
   Optional<Path> add(String name, View view) {
-    if (!mount.ensure()) {
+    if (!mount.ensureMounted()) {
       return Optional.empty();
     }
     views.put(name, view);

@@ -61,7 +61,7 @@ public final class Views implements AutoCloseable {
 
   /// How many jobs without a running command keep their views. The limit evicts jobs whose end was
   /// never announced because the balancer failed.
-  private static final int MAX_IDLE = 8;
+  private static final int MAX_IDLE_JOBS = 8;
 
   /// The mounts and caches, which are created on first use.
   private record Place(
@@ -196,12 +196,12 @@ public final class Views implements AutoCloseable {
       Map<String, StoredFile> byName,
       boolean unsandboxed,
       TaskContext context,
-      Runnable end) {
+      Runnable cleanUp) {
     Place here = place();
     // Only a mount namespace makes the copies read-only, and hides them from other runs.
     if (!unsandboxed
         && sandbox.report().level().hasNamespaces()
-        && addCopies(files, byName, here.memory(), context, end)) {
+        && addCopies(files, byName, here.memory(), context, cleanUp)) {
       return;
     }
     View view = new View(byName, here.cache());
@@ -214,7 +214,7 @@ public final class Views implements AutoCloseable {
           context,
           () -> {
             placed.close();
-            end.run();
+            cleanUp.run();
           });
       return;
     }
@@ -226,18 +226,18 @@ public final class Views implements AutoCloseable {
         context,
         () -> {
           returnFolder(job, placed);
-          end.run();
+          cleanUp.run();
           endRun(job);
         });
   }
 
-  /// Returns false, without running `end`, if the inputs can't be copied to memory.
+  /// Returns false, without running `cleanUp`, if the inputs can't be copied to memory.
   private boolean addCopies(
       RunFiles files,
       Map<String, StoredFile> byName,
       MemoryInputs memory,
       TaskContext context,
-      Runnable end) {
+      Runnable cleanUp) {
     OfJob job = beginRun(context.job());
     Optional<MemoryInputs.Copy> copied = Optional.empty();
     try {
@@ -254,7 +254,7 @@ public final class Views implements AutoCloseable {
             copy::requireIntact,
             () -> {
               returnMemoryFolder(job, copy);
-              end.run();
+              cleanUp.run();
               endRun(job);
             }));
     return copied.isPresent();
@@ -279,7 +279,7 @@ public final class Views implements AutoCloseable {
   }
 
   private void returnFolder(OfJob job, MountedView placed) {
-    if (placed.empty()) {
+    if (placed.clearForReuse()) {
       synchronized (this) {
         job.emptyInputs.push(placed);
       }
@@ -393,7 +393,7 @@ public final class Views implements AutoCloseable {
     synchronized (this) {
       List<OfJob> idle = jobs.values().stream().filter(job -> job.runs == 0).toList();
       for (int i = 0; i < idle.size(); i++) {
-        if (idle.get(i).ended || i < idle.size() - MAX_IDLE) {
+        if (idle.get(i).ended || i < idle.size() - MAX_IDLE_JOBS) {
           dropped.add(idle.get(i));
         }
       }
@@ -433,7 +433,7 @@ public final class Views implements AutoCloseable {
   }
 
   private static void remove(Path folder) {
-    MemoryInputs.removeRemains(folder);
+    MemoryInputs.removeLeftovers(folder);
     List<MountPoint> points =
         Stream.of(MOUNT, UNCACHED_MOUNT).map(folder::resolve).map(MountPoint::new).toList();
     points.forEach(MountPoint::removeDeadMount);

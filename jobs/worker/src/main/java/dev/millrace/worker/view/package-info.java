@@ -4,7 +4,7 @@
 /// and `MountedView` gives it a local folder in the `ViewMount`, or a `ViewCopy` if FUSE doesn't
 /// work. The smallest inputs are copied to a tmpfs by `MemoryInputs` instead. The resulting
 /// `RunFiles` lists the folders for the sandbox. After the run, the caller must call its
-/// `requireGoodReads`, because a command may ignore a failed read.
+/// `requireNoFailedReads`, because a command may ignore a failed read.
 @NullMarked
 package dev.millrace.worker.view;
 

@@ -105,7 +105,7 @@ final class InputCutterTest {
         slice
             .check()
             .ifPresent(check -> {
-              check.take(rows, rows.length);
+              check.scan(rows, rows.length);
               check.end(new InputBytes(input, segment, buffer));
             });
       }

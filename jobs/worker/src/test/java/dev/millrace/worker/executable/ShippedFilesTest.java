@@ -60,7 +60,7 @@ final class ShippedFilesTest {
       files.removeIdle();
     }
     files.removeIdle();
-    assertThat(files.at(tool(1))).hasSize(FILE_BYTES);
+    assertThat(files.localPath(tool(1))).hasSize(FILE_BYTES);
     files.removeIdle();
     assertThat(folder).isEmptyDirectory();
 
@@ -77,7 +77,7 @@ final class ShippedFilesTest {
     try (var _ = hold(files, 1)) {
       IntStream.of(2, 3, 4).forEach(number -> hold(files, number).close());
     }
-    assertThat(IntStream.of(1, 2, 3, 4).filter(it -> files.at(tool(it)).toFile().exists()))
+    assertThat(IntStream.of(1, 2, 3, 4).filter(it -> files.localPath(tool(it)).toFile().exists()))
         .containsExactly(1, 3, 4);
   }
 }

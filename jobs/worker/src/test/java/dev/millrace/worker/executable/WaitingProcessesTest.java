@@ -73,7 +73,7 @@ final class WaitingProcessesTest {
   void aProcessThatNoTaskWantsIsEnded() {
     waiting.enable();
     run("a");
-    for (int round = 1; round < WaitingProcesses.MAX_ROUNDS; round++) {
+    for (int round = 1; round < WaitingProcesses.MAX_IDLE_ROUNDS; round++) {
       assertThat(alive()).hasSize(1);
       waiting.removeIdle();
     }

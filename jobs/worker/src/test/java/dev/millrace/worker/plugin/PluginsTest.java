@@ -459,7 +459,7 @@ final class PluginsTest {
   @Test
   void asManyJarsAsThereIsRoomForAreLoaded() throws IOException {
     byte[] any = Files.readAllBytes(jar("x").write(temp.resolve("any")));
-    for (int i = 0; i < Plugins.JARS; i++) {
+    for (int i = 0; i < Plugins.MAX_JARS; i++) {
       Files.write(folder.resolve("a" + i + ".jar"), any);
     }
     jar("z").write(folder.resolve("z.jar"));

@@ -240,7 +240,7 @@ final class SliceGateTest {
           mine.leave();
         });
     awaitWaiting(1);
-    reader.outside(() -> awaitDone(other));
+    reader.runWithoutSlot(() -> awaitDone(other));
     assertThat(gate.waiting()).isZero();
     reader.leave();
   }
@@ -265,7 +265,7 @@ final class SliceGateTest {
         });
     awaitWaiting(1);
     assertThatThrownBy(() ->
-            reader.outside(() -> {
+            reader.runWithoutSlot(() -> {
               throw new IllegalStateException("disk");
             }))
         .hasMessage("disk");
@@ -313,7 +313,7 @@ final class SliceGateTest {
           entered.countDown();
           while (!stop.get()) {
             mine.yieldIfDue();
-            mine.outside(() -> assertThat(process.standing).isFalse());
+            mine.runWithoutSlot(() -> assertThat(process.standing).isFalse());
           }
           process.cpuNanos.addAndGet(SECOND);
           mine.dismissCompanion();
@@ -423,7 +423,7 @@ final class SliceGateTest {
         cpu.use(random.nextLong(SECOND / 10));
         working.decrementAndGet();
         if (random.nextInt(4) == 0) {
-          mine.outside(Thread::onSpinWait);
+          mine.runWithoutSlot(Thread::onSpinWait);
         } else {
           mine.yieldIfDue();
         }

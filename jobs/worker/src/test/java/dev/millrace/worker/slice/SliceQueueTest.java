@@ -88,7 +88,7 @@ final class SliceQueueTest {
     pass(MILLI);
     Entry small = add(2);
     assertThat(small.state()).isEqualTo(State.WAITING);
-    assertThat(large.lookNanos()).isEqualTo(now);
+    assertThat(large.nextCheckNanos()).isEqualTo(now);
     pass(3 * MILLI);
     look(large);
     assertThat(small.state()).isEqualTo(State.RUNNING);

@@ -202,7 +202,7 @@ final class SliceSimulation {
     if (!queue.contended()) {
       return Long.MAX_VALUE;
     }
-    long behind = Math.max(now, work.entry().lookNanos()) - work.gridNanos;
+    long behind = Math.max(now, work.entry().nextCheckNanos()) - work.gridNanos;
     long steps = Math.max(1, Math.ceilDiv(behind, work.need.lookNanos()));
     return work.gridNanos + steps * work.need.lookNanos();
   }

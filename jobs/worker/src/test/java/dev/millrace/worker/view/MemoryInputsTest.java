@@ -50,7 +50,7 @@ final class MemoryInputsTest {
 
   @AfterEach
   void close() {
-    MemoryInputs.removeRemains(viewFolder);
+    MemoryInputs.removeLeftovers(viewFolder);
   }
 
   private Optional<MemoryInputs.Copy> copy(long sizeBytes) {
@@ -83,7 +83,7 @@ final class MemoryInputsTest {
     assertThat(copy(5).orElseThrow().folder().resolve("é.txt")).hasSize(5);
     Path root = root();
 
-    MemoryInputs.removeRemains(viewFolder);
+    MemoryInputs.removeLeftovers(viewFolder);
 
     assertThat(root).doesNotExist();
     assertThat(viewFolder).isEmptyDirectory();

@@ -52,7 +52,7 @@ public final class ConfigReader {
 
   private final Path file;
   private final Map<ConfigKey, JsonNode> values = new EnumMap<>(ConfigKey.class);
-  private final Map<String, String> signIn = new HashMap<>();
+  private final Map<String, String> signInSettings = new HashMap<>();
 
   private ConfigReader(Path file) {
     this.file = file;
@@ -80,18 +80,18 @@ public final class ConfigReader {
   private static ConfigReader of(Path file, Map<String, String> settings) {
     ConfigReader reader = new ConfigReader(file);
     if (Files.exists(file)) {
-      reader.take("", reader.load());
+      reader.collectValues("", reader.load());
     }
     settings.forEach(reader::set);
     return reader;
   }
 
   private void set(String path, String text) {
-    if (isOfSignIn(path)) {
-      takeSignIn(path, TextNode.valueOf(text));
+    if (isSignInSetting(path)) {
+      addSignInSetting(path, TextNode.valueOf(text));
       return;
     }
-    ConfigKey key = known(path);
+    ConfigKey key = requireKnownKey(path);
     values.put(key, value(key, text));
   }
 
@@ -117,7 +117,7 @@ public final class ConfigReader {
     }
   }
 
-  private ConfigKey known(String path) {
+  private ConfigKey requireKnownKey(String path) {
     return ConfigKey.ofPath(path)
         .orElseThrow(() ->
             invalidSetting(
@@ -153,25 +153,26 @@ public final class ConfigReader {
   }
 
   /// Descends into tables, and reads each value by its dotted path.
-  private void take(String path, JsonNode node) {
-    if (!node.isObject() && isOfSignIn(path)) {
-      takeSignIn(path, node);
+  private void collectValues(String path, JsonNode node) {
+    if (!node.isObject() && isSignInSetting(path)) {
+      addSignInSetting(path, node);
       return;
     }
     if (!node.isObject()) {
-      values.put(known(path), node);
+      values.put(requireKnownKey(path), node);
       return;
     }
     for (Map.Entry<String, JsonNode> field : node.properties()) {
-      take(path.isEmpty() ? field.getKey() : path + "." + field.getKey(), field.getValue());
+      collectValues(
+          path.isEmpty() ? field.getKey() : path + "." + field.getKey(), field.getValue());
     }
   }
 
-  private static boolean isOfSignIn(String path) {
+  private static boolean isSignInSetting(String path) {
     return ConfigKey.ofPath(path).isEmpty() && SignInKey.ofPath(path).isPresent();
   }
 
-  private void takeSignIn(String path, JsonNode node) {
+  private void addSignInSetting(String path, JsonNode node) {
     List<JsonNode> lines = node.isArray() ? node.valueStream().toList() : List.of(node);
     if (!lines.stream().allMatch(line -> line.isTextual() || line.isIntegralNumber())) {
       throw invalidSetting(
@@ -184,7 +185,7 @@ public final class ConfigReader {
       throw new MillraceException(
           ErrorCode.CONFIGURATION, "configuration " + file + ": " + e.getMessage(), e);
     }
-    signIn.put(path, text);
+    signInSettings.put(path, text);
   }
 
   private NodeConfig config() {
@@ -293,7 +294,7 @@ public final class ConfigReader {
         isOn(ConfigKey.API_CONSOLE),
         certificate.map(chain -> new KeyFiles(chain, key.orElse(chain))),
         s3(),
-        Map.copyOf(signIn));
+        Map.copyOf(signInSettings));
   }
 
   private boolean isOn(ConfigKey key) {

@@ -28,11 +28,11 @@ final class ConfigText {
           "(?s)\"{3}(?:[^\"\\\\]++|\\\\.|\"(?!\"\"))*+\"{3,5}|'{3}.*?'{3,5}"
               + "|\"(?:[^\"\\\\\\n]++|\\\\.)*+\"|'[^'\\n]*+'|#[^\\n]*+|(?<foreign>[^\\t\\n -~])");
 
-  private final BiFunction<String, String, MillraceException> wrong;
+  private final BiFunction<String, String, MillraceException> errorFactory;
 
-  /// @param wrong creates an exception from a reason and a remedy
-  ConfigText(BiFunction<String, String, MillraceException> wrong) {
-    this.wrong = wrong;
+  /// @param errorFactory creates an exception from a reason and a remedy
+  ConfigText(BiFunction<String, String, MillraceException> errorFactory) {
+    this.errorFactory = errorFactory;
   }
 
   /// Returns the normalized text of a configuration file.
@@ -49,7 +49,7 @@ final class ConfigText {
     boolean failed = charset.newDecoder().decode(ByteBuffer.wrap(bytes), text, true).isError();
     text.flip();
     if (failed) {
-      throw wrong.apply(
+      throw errorFactory.apply(
           "line " + line(text, text.length()) + " is not " + charset.name() + " text",
           "save the file as UTF-8");
     }
@@ -83,15 +83,16 @@ final class ConfigText {
       case Character.SPACE_SEPARATOR -> " ";
       case Character.FORMAT -> "";
       case Character.INITIAL_QUOTE_PUNCTUATION, Character.FINAL_QUOTE_PUNCTUATION ->
-          throw foreign(text, token, "use straight quotes (\")");
-      default -> throw foreign(text, token, "type that line again, with text in quotes (\")");
+          throw illegalCharacter(text, token, "use straight quotes (\")");
+      default ->
+          throw illegalCharacter(text, token, "type that line again, with text in quotes (\")");
     };
   }
 
-  private MillraceException foreign(String text, MatchResult token, String remedy) {
+  private MillraceException illegalCharacter(String text, MatchResult token, String remedy) {
     int character = token.group().codePointAt(0);
     String name = Objects.requireNonNullElse(Character.getName(character), "unassigned");
-    return wrong.apply(
+    return errorFactory.apply(
         "not TOML, line %d has the character U+%04X (%s)"
             .formatted(line(text, token.start()), character, name.toLowerCase(Locale.ROOT)),
         remedy);

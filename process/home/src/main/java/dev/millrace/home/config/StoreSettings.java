@@ -33,16 +33,17 @@ public final class StoreSettings {
   ///
   /// @param saved the settings in the form of [NodeConfig#storeSettings]
   public static List<String> restore(Path file, Map<String, String> saved) {
-    Map<String, String> own = ConfigReader.read(file).storeSettings();
+    Map<String, String> localSettings = ConfigReader.read(file).storeSettings();
     ObjectNode toml = ConfigReader.tree(file);
     List<String> added = new ArrayList<>();
     List<String> notes = new ArrayList<>();
     for (ConfigKey key : KEYS) {
       String value = saved.get(key.path());
-      if (value == null || value.equals(own.getOrDefault(key.path(), key.defaultText()))) {
+      if (value == null
+          || value.equals(localSettings.getOrDefault(key.path(), key.defaultText()))) {
         continue;
       }
-      if (own.containsKey(key.path())) {
+      if (localSettings.containsKey(key.path())) {
         notes.add(
             "%s keeps the value set in %s, although the backup had %s"
                 .formatted(

@@ -206,7 +206,7 @@ A gateway copies these keys into the catalog when it starts (see [Signing in](..
       String fallback = key.defaultText().isEmpty() ? "" : "`" + key.defaultText() + "`";
       page.append(
           "| `%s` | %s | %s | %s%s |\n"
-              .formatted(key.path(), fallback, key.label(), key.sentence(), choices));
+              .formatted(key.path(), fallback, key.label(), key.helpText(), choices));
     }
     Path file = Path.of("..", "..", "docs", "reference", "configuration.md");
     if (Boolean.getBoolean("millrace.write-docs")) {

@@ -131,7 +131,7 @@ public final class FileRestore {
   /// Restores the files. A file that can't be restored is listed in the report, and any other
   /// failure stops the restore.
   public BackupReport run() {
-    if (request.versions() && replacesForGood()) {
+    if (request.versions() && overwritesPermanently()) {
       throw new MillraceException(
           ErrorCode.PRECONDITION_FAILED,
           "bucket '%s': it keeps no versions: omit the earlier versions, or choose another bucket"
@@ -147,17 +147,17 @@ public final class FileRestore {
         jobs.run(tally::note);
       }
     }
-    check();
+    checkProgress();
     return tally.report(
         files.id(), plan.build(), new Records(store.catalog()).inForce(FeatureFormat.RELEASE_05));
   }
 
-  private boolean replacesForGood() {
+  private boolean overwritesPermanently() {
     return bucket.filter(it -> it.settings().replaces()).isPresent();
   }
 
-  private void check() {
-    progress.at(doneBytes, 0);
+  private void checkProgress() {
+    progress.report(doneBytes, 0);
     RuntimeException first = failure.get();
     if (first != null) {
       throw first;
@@ -193,7 +193,7 @@ public final class FileRestore {
   }
 
   private void visit(List<ObjectVersion> history, Predicate<StoredVersion> erased) {
-    check();
+    checkProgress();
     if (!(history.getFirst() instanceof StoredVersion current)) {
       return;
     }
@@ -212,7 +212,7 @@ public final class FileRestore {
             .toList();
     jobs.addProducer(current);
     earlier.forEach(jobs::addProducer);
-    guarded(current, () -> restore(current, earlier.reversed()));
+    runOrReportFailure(current, () -> restore(current, earlier.reversed()));
   }
 
   private boolean isErasedSinceStart(StoredVersion version) {
@@ -227,47 +227,47 @@ public final class FileRestore {
   ///
   /// @param earlier the earlier versions to restore, oldest first
   private void restore(StoredVersion saved, List<StoredVersion> earlier) {
-    KeyScope place = selection.placeOf(saved.key());
-    if (place.path().isEmpty()) {
+    KeyScope destination = selection.destinationOf(saved.key());
+    if (destination.path().isEmpty()) {
       return;
     }
-    Optional<StoredVersion> present = current(place);
+    Optional<StoredVersion> present = current(destination);
     boolean same = present.filter(it -> isSame(it.stored(), saved.stored())).isPresent();
-    if (live.changedSince(place, request.cutoff())) {
+    if (live.changedSince(destination, request.cutoff())) {
       if (same) {
         tally.add(Figure.UNCHANGED, 1);
       } else {
-        plan.add(Consequence.KEPT, place + " (changed after the preview)");
+        plan.add(Consequence.KEPT, destination + " (changed after the preview)");
       }
       return;
     }
     Optional<KeyScope> movedTo =
         same
             ? Optional.empty()
-            : moves.flatMap(it -> it.livesAt(saved)).filter(it -> !it.equals(place));
+            : moves.flatMap(it -> it.livesAt(saved)).filter(it -> !it.equals(destination));
     if (movedTo.isPresent() && choices.skipMoved() && selection.from().equals(selection.to())) {
-      note(Consequence.MOVED_SKIPPED, place, movedTo);
+      note(Consequence.MOVED_SKIPPED, destination, movedTo);
     } else if (same || present.isEmpty() || choices.differing() == OnDifference.REPLACE) {
-      restore(saved, earlier, place, present, movedTo);
+      restore(saved, earlier, destination, present, movedTo);
     } else {
-      note(Consequence.KEPT, place, Optional.empty());
-      if (choices.differing() == OnDifference.RENAME && !place.folder()) {
-        KeyScope beside = unusedSiblingName(place, saved);
+      note(Consequence.KEPT, destination, Optional.empty());
+      if (choices.differing() == OnDifference.RENAME && !destination.folder()) {
+        KeyScope beside = unusedSiblingName(destination, saved);
         restore(saved, earlier, beside, current(beside), movedTo);
       }
     }
   }
 
-  private Optional<StoredVersion> current(KeyScope place) {
-    return live.find(ObjectRef.current(place.bucket(), new ObjectKey(place.path())));
+  private Optional<StoredVersion> current(KeyScope destination) {
+    return live.find(ObjectRef.current(destination.bucket(), new ObjectKey(destination.path())));
   }
 
-  /// Returns a name next to `place`, such as `a (from backup).txt`, that no other file has or had.
-  /// If the restore is repeated, this returns the name of the copy that it created before.
-  private KeyScope unusedSiblingName(KeyScope place, StoredVersion saved) {
-    String path = KeyPaths.withSuffix(place.path(), " (from backup)");
+  /// Returns a name next to `destination`, such as `a (from backup).txt`, that no other file has or
+  /// had. If the restore is repeated, this returns the name of the copy that it created before.
+  private KeyScope unusedSiblingName(KeyScope destination, StoredVersion saved) {
+    String path = KeyPaths.withSuffix(destination.path(), " (from backup)");
     return IntStream.iterate(1, number -> number + 1)
-        .mapToObj(number -> new KeyScope(place.bucket(), KeyPaths.numbered(path, number)))
+        .mapToObj(number -> new KeyScope(destination.bucket(), KeyPaths.numbered(path, number)))
         .filter(name ->
             live.isVacant(name)
                 || current(name).filter(it -> isSame(it.stored(), saved.stored())).isPresent())
@@ -275,27 +275,30 @@ public final class FileRestore {
         .orElseThrow();
   }
 
-  private void note(Consequence consequence, KeyScope place, Optional<KeyScope> movedTo) {
-    if (!place.folder()) {
-      plan.add(consequence, place + movedTo.map(it -> " (moved to " + it + ")").orElse(""));
+  private void note(Consequence consequence, KeyScope destination, Optional<KeyScope> movedTo) {
+    if (!destination.folder()) {
+      plan.add(consequence, destination + movedTo.map(it -> " (moved to " + it + ")").orElse(""));
     }
   }
 
-  /// Restores one file to `place`, unless an intact, identical file is already there.
+  /// Restores one file to `destination`, unless an intact, identical file is already there.
   ///
-  /// @param present the file currently at `place`
+  /// @param present the file currently at `destination`
   /// @param movedTo the current name of the saved file, if it has been moved
   private void restore(
       StoredVersion saved,
       List<StoredVersion> earlier,
-      KeyScope place,
+      KeyScope destination,
       Optional<StoredVersion> present,
       Optional<KeyScope> movedTo) {
-    var key = new ObjectKey(place.path());
+    var key = new ObjectKey(destination.path());
     List<Listed> history =
-        earlier.isEmpty() && !replacesForGood() ? List.of() : live.history(place.bucket(), key);
+        earlier.isEmpty() && !overwritesPermanently()
+            ? List.of()
+            : live.history(destination.bucket(), key);
     List<StoredVersion> missing =
-        new ArrayList<>(earlier.stream().filter(it -> !has(history, place.bucket(), it)).toList());
+        new ArrayList<>(
+            earlier.stream().filter(it -> !has(history, destination.bucket(), it)).toList());
     Optional<StoredVersion> equal = present.filter(it -> isSame(it.stored(), saved.stored()));
     if (missing.isEmpty() && equal.filter(this::isIntact).isPresent()) {
       tally.add(Figure.UNCHANGED, 1);
@@ -303,11 +306,11 @@ public final class FileRestore {
     }
     // Overwriting a damaged version with its own content destroys nothing worth keeping.
     boolean destroys =
-        replacesForGood()
+        overwritesPermanently()
             && history.stream()
                 .anyMatch(it ->
                     it.nullVersion() && !it.deleteMarker() && !(it.current() && equal.isPresent()));
-    String name = Text.printable(place.toString());
+    String name = Text.printable(destination.toString());
     if (destroys && !request.replace()) {
       tally.fail(
           name
@@ -315,7 +318,7 @@ public final class FileRestore {
       return;
     }
     missing.add(saved);
-    if (missing.stream().anyMatch(it -> needsCustomer(it.stored()))) {
+    if (missing.stream().anyMatch(it -> needsCustomerKey(it.stored()))) {
       tally.fail(
           name
               + ": it needs a customer-provided key (SSE-C): restore the store into an empty home to read it");
@@ -326,13 +329,13 @@ public final class FileRestore {
             ? Consequence.OVERWRITTEN
             : present.isPresent() && equal.isEmpty()
                 ? Consequence.REPLACED
-                : place.equals(selection.placeOf(saved.key()))
+                : destination.equals(selection.destinationOf(saved.key()))
                     ? Consequence.ADDED
                     : Consequence.ADDED_BESIDE;
     Runnable done =
         () -> {
-          note(consequence, place, Optional.empty());
-          movedTo.ifPresent(_ -> note(Consequence.MOVED_COPIED, place, movedTo));
+          note(consequence, destination, Optional.empty());
+          movedTo.ifPresent(_ -> note(Consequence.MOVED_COPIED, destination, movedTo));
         };
     forecast.ifPresent(it ->
         it.put(key, missing.reversed().stream().map(StoredVersion::stored).toList(), movedTo));
@@ -345,7 +348,7 @@ public final class FileRestore {
               + name);
       count(missing);
     } else {
-      write(missing, place, present.map(StoredVersion::etag), done);
+      write(missing, destination, present.map(StoredVersion::etag), done);
     }
   }
 
@@ -357,7 +360,7 @@ public final class FileRestore {
                 && live.find(it.in(in)).filter(this::isIntact).isPresent());
   }
 
-  private static boolean needsCustomer(Stored stored) {
+  private static boolean needsCustomerKey(Stored stored) {
     return stored.details().encryption().byCustomer();
   }
 
@@ -368,7 +371,7 @@ public final class FileRestore {
     if (store.files().isLost(ref)) {
       return false;
     }
-    if (needsCustomer(version.stored())) {
+    if (needsCustomerKey(version.stored())) {
       tally.note(
           Text.printable(version.bucket() + "/" + version.key())
               + ": it needs a customer-provided key (SSE-C), so it was not read: 'millrace scrub' checks it");
@@ -390,7 +393,7 @@ public final class FileRestore {
 
   private void advance(int lengthBytes) {
     doneBytes += lengthBytes;
-    check();
+    checkProgress();
   }
 
   private static boolean isSame(Stored present, Stored saved) {
@@ -409,23 +412,26 @@ public final class FileRestore {
   /// Writes the versions of one file. A damaged earlier version doesn't prevent the others from
   /// being restored.
   private void write(
-      List<StoredVersion> versions, KeyScope place, Optional<String> presentEtag, Runnable done) {
+      List<StoredVersion> versions,
+      KeyScope destination,
+      Optional<String> presentEtag,
+      Runnable done) {
     if (bucket.isEmpty()) {
-      bucket = Optional.of(store.files().createBucket(place.bucket(), Optional.empty()));
+      bucket = Optional.of(store.files().createBucket(destination.bucket(), Optional.empty()));
       tally.note(
           "created the bucket '%s' without its previous rules and permissions"
-              .formatted(place.bucket()));
+              .formatted(destination.bucket()));
     }
     List<StoredVersion> written = new ArrayList<>();
     Function<StoredVersion, Runnable> read =
         version ->
             writer.write(
                 version,
-                place,
+                destination,
                 written.isEmpty() ? presentEtag : Optional.of(written.getLast().etag()),
                 this::advance);
     for (StoredVersion version : versions.subList(0, versions.size() - 1)) {
-      guarded(
+      runOrReportFailure(
           version,
           () -> {
             read.apply(version).run();
@@ -439,7 +445,7 @@ public final class FileRestore {
         .name("millrace-backup-get")
         .start(() -> {
           try {
-            guarded(
+            runOrReportFailure(
                 written.getLast(),
                 () -> {
                   commit.run();
@@ -461,7 +467,7 @@ public final class FileRestore {
   }
 
   /// Runs some work, and adds a failure to the report if it concerns only this version.
-  private void guarded(StoredVersion version, Runnable work) {
+  private void runOrReportFailure(StoredVersion version, Runnable work) {
     try {
       work.run();
     } catch (MillraceException e) {

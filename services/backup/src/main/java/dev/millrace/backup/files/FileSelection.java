@@ -23,8 +23,8 @@ public record FileSelection(KeyScope from, List<KeyScope> scopes, KeyScope to) {
   ///
   /// @throws MillraceException INVALID_ARGUMENT, INVALID_BUCKET_NAME, INVALID_KEY, TOO_LARGE
   public static FileSelection of(GetFiles request) {
-    KeyScope from = place(request.from());
-    KeyScope to = place(request.to());
+    KeyScope from = parseScope(request.from());
+    KeyScope to = parseScope(request.to());
     if (RecordJson.bytes(request).length > MAX_REQUEST_BYTES) {
       throw new MillraceException(
           ErrorCode.TOO_LARGE,
@@ -59,14 +59,14 @@ public record FileSelection(KeyScope from, List<KeyScope> scopes, KeyScope to) {
   }
 
   /// Parses `BUCKET/PATH`.
-  static KeyScope place(String text) {
+  static KeyScope parseScope(String text) {
     String[] parts = text.split("/", 2);
     return new KeyScope(new BucketName(parts[0]), parts.length == 2 ? parts[1] : "");
   }
 
   /// Returns the destination in the store for a key in the snapshot. If a folder is restored to the
   /// root of a bucket, its own folder marker maps to an empty path.
-  KeyScope placeOf(ObjectKey key) {
+  KeyScope destinationOf(ObjectKey key) {
     return KeyScope.of(from.bucket(), key).moved(from, to);
   }
 

@@ -23,7 +23,7 @@ public final class FolderListing {
   private static final int PAGE_ENTRIES = 200;
 
   /// After this many rows of one subfolder, seeking to its end is cheaper than reading on.
-  private static final int MAX_PASSED_ROWS = 4096;
+  private static final int MAX_SKIPPED_ROWS = 4096;
 
   private final SnapshotFiles files;
   private final Predicate<StoredVersion> erased;
@@ -33,7 +33,7 @@ public final class FolderListing {
   /// The last name that was listed, possibly on an earlier page.
   private String previous;
 
-  private int passedRows;
+  private int skippedRows;
 
   private FolderListing(SnapshotFiles files, Predicate<StoredVersion> erased, String after) {
     this.files = files;
@@ -45,10 +45,11 @@ public final class FolderListing {
   /// was taken. Unlike [FileRestore], it doesn't also trace their copies and derived results,
   /// because that needs the snapshot's whole catalog.
   ///
-  /// @param ofStore the running store's erasures, which the backup target may not know about yet
+  /// @param storeErasures the running store's erasures, which the backup target may not know about
+  ///   yet
   public static SnapshotFolder read(
-      SnapshotFiles files, OfSnapshotFolder request, ErasedList ofStore) {
-    ErasedList marks = files.erasures().plus(ofStore);
+      SnapshotFiles files, OfSnapshotFolder request, ErasedList storeErasures) {
+    ErasedList marks = files.erasures().plus(storeErasures);
     MasterKeys keys = files.snapshot().keys();
     if (request.find().isPresent()) {
       return new SnapshotSearch(files, it -> marks.covers(it, keys), request).page();
@@ -57,7 +58,7 @@ public final class FolderListing {
         new FolderListing(files, it -> marks.covers(it, keys), request.after().orElse(""));
     request
         .folder()
-        .map(FileSelection::place)
+        .map(FileSelection::parseScope)
         .ifPresentOrElse(listing::addFolder, listing::addBuckets);
     return new SnapshotFolder(
         files.snapshot().summary(request.target()),
@@ -88,7 +89,7 @@ public final class FolderListing {
     String prefix = scope.path();
     String from = previous;
     do {
-      passedRows = 0;
+      skippedRows = 0;
       try {
         files.scan(bucket, prefix, prefix + from, history -> visit(history, prefix));
       } catch (MillraceException e) {
@@ -103,14 +104,14 @@ public final class FolderListing {
   }
 
   private boolean isInLargeSubfolder() {
-    return previous.endsWith("/") && passedRows > MAX_PASSED_ROWS;
+    return previous.endsWith("/") && skippedRows > MAX_SKIPPED_ROWS;
   }
 
   private boolean visit(List<ObjectVersion> history, String prefix) {
     String below = history.getFirst().key().value().substring(prefix.length());
     String name = below.contains("/") ? below.substring(0, below.indexOf('/') + 1) : below;
     if (name.equals(previous)) {
-      passedRows += history.size();
+      skippedRows += history.size();
     } else if (history.getFirst() instanceof StoredVersion file && !erased.test(file)) {
       entries.add(
           name.endsWith("/")
@@ -118,7 +119,7 @@ public final class FolderListing {
               : new SnapshotEntry(
                   name, Optional.of(file.sizeBytes()), Optional.of(file.createdMillis())));
       previous = name;
-      passedRows = 0;
+      skippedRows = 0;
     }
     return !isFull() && !isInLargeSubfolder();
   }

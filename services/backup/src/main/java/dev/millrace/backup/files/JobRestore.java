@@ -27,7 +27,7 @@ import java.util.function.Consumer;
 final class JobRestore {
   private final Catalog catalog;
   private final SnapshotFiles files;
-  private final Set<JobId> wanted = new HashSet<>();
+  private final Set<JobId> pendingJobs = new HashSet<>();
 
   JobRestore(Catalog catalog, SnapshotFiles files) {
     this.catalog = catalog;
@@ -35,7 +35,7 @@ final class JobRestore {
   }
 
   void addProducer(StoredVersion version) {
-    version.stored().producer().ifPresent(wanted::add);
+    version.stored().producer().ifPresent(pendingJobs::add);
   }
 
   /// Restores the job records. Call it after the file versions are committed, because those keep
@@ -44,10 +44,10 @@ final class JobRestore {
   void run(Consumer<String> notes) {
     Set<JobId> seen = new HashSet<>();
     long lost = 0;
-    while (!wanted.isEmpty()) {
-      Set<JobId> missing = new HashSet<>(wanted);
-      wanted.clear();
-      missing.removeIf(id -> !seen.add(id) || exists(id));
+    while (!pendingJobs.isEmpty()) {
+      Set<JobId> missing = new HashSet<>(pendingJobs);
+      pendingJobs.clear();
+      missing.removeIf(id -> !seen.add(id) || existsAndQueueDependencies(id));
       if (!missing.isEmpty() && new Records(catalog).inForce(FeatureFormat.RELEASE_05)) {
         files
             .general()
@@ -70,16 +70,16 @@ final class JobRestore {
 
   /// Returns whether a job's record exists, and queues the jobs that it depends on. An interrupted
   /// run may have restored a job without those.
-  private boolean exists(JobId id) {
+  private boolean existsAndQueueDependencies(JobId id) {
     Optional<Job> job = new UncheckedVersionLookup(catalog).job(id);
-    job.flatMap(Job::reusedFrom).ifPresent(wanted::add);
+    job.flatMap(Job::reusedFrom).ifPresent(pendingJobs::add);
     CatalogQuery.ListRecords.all(catalog::query, SourceRecords.OF_JOB, id + "/")
         .forEach(this::addProducers);
     return job.isPresent();
   }
 
   private void addProducers(StoredRecord sources) {
-    SourceRecords.decode(sources.value()).forEach(it -> it.producer().ifPresent(wanted::add));
+    SourceRecords.decode(sources.value()).forEach(it -> it.producer().ifPresent(pendingJobs::add));
   }
 
   private void restore(StoredRecord sources) {
@@ -99,6 +99,6 @@ final class JobRestore {
                 "job " + job.id() + ": it had not succeeded when it was backed up: run it again",
                 List.of());
     catalog.execute(new CatalogCommand.RestoreJob(ended.withNotes(List.of()).withoutSessionKey()));
-    job.reusedFrom().ifPresent(wanted::add);
+    job.reusedFrom().ifPresent(pendingJobs::add);
   }
 }

@@ -36,23 +36,23 @@ final class RestoreTally {
   private static final class Lines {
     private final List<String> kept = new ArrayList<>();
     private long chars;
-    private long further;
+    private long omittedLines;
 
     void add(String line) {
       chars += line.length();
       if (chars <= MAX_CHARS) {
         kept.add(line);
       } else {
-        further++;
+        omittedLines++;
       }
     }
 
     List<String> all() {
-      return further == 0
+      return omittedLines == 0
           ? List.copyOf(kept)
           : Stream.concat(
                   kept.stream(),
-                  Stream.of("and " + further + " more: choose a smaller folder to see them"))
+                  Stream.of("and " + omittedLines + " more: choose a smaller folder to see them"))
               .toList();
     }
   }

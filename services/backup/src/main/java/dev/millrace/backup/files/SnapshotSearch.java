@@ -37,7 +37,7 @@ final class SnapshotSearch {
   /// The last path below `base` that was compared, possibly for an earlier page.
   private String previous;
 
-  private int keys;
+  private int examinedKeys;
 
   SnapshotSearch(SnapshotFiles files, Predicate<StoredVersion> erased, OfSnapshotFolder request) {
     this.files = files;
@@ -96,12 +96,12 @@ final class SnapshotSearch {
                 name, file.map(StoredVersion::sizeBytes), file.map(StoredVersion::createdMillis)));
       }
       previous = path;
-      keys++;
+      examinedKeys++;
     }
     return !isFull();
   }
 
   private boolean isFull() {
-    return entries.size() >= PAGE_MATCHES || keys >= PAGE_KEYS;
+    return entries.size() >= PAGE_MATCHES || examinedKeys >= PAGE_KEYS;
   }
 }

@@ -35,15 +35,18 @@ record VersionWriter(
   /// Copies a version's data, and returns an action that makes it durable and commits it. Run that
   /// action exactly once, from any thread.
   ///
-  /// @param replaced the expected ETag of the current version; empty if there must be none
+  /// @param expectedEtag the expected ETag of the current version; empty if there must be none
   /// @param progress receives the length of each write, and may throw
   Runnable write(
-      StoredVersion saved, KeyScope place, Optional<String> replaced, IntConsumer progress) {
+      StoredVersion saved,
+      KeyScope destination,
+      Optional<String> expectedEtag,
+      IntConsumer progress) {
     Stored old = saved.stored();
     var writeSpec =
         new VersionWriteSpec(
-            place.bucket(),
-            new ObjectKey(place.path()),
+            destination.bucket(),
+            new ObjectKey(destination.path()),
             new VersionId(store.ids().timeOrdered()),
             store.keys().wrap(savedKeys.unwrap(old.key())),
             0,
@@ -73,7 +76,7 @@ record VersionWriter(
             old.with(writeSpec.dataKey())
                 .with(old.details().ofCopy())
                 .with(writer.finish(true).content()),
-            replaced);
+            expectedEtag);
       } finally {
         writer.abort();
       }
@@ -81,11 +84,14 @@ record VersionWriter(
   }
 
   private void commit(
-      StoredVersion saved, VersionWriteSpec writeSpec, Stored stored, Optional<String> replaced) {
+      StoredVersion saved,
+      VersionWriteSpec writeSpec,
+      Stored stored,
+      Optional<String> expectedEtag) {
     var condition =
         new ObjectCondition(
-            replaced,
-            replaced.isEmpty() ? Optional.of(ObjectCondition.ANY) : Optional.empty(),
+            expectedEtag,
+            expectedEtag.isEmpty() ? Optional.of(ObjectCondition.ANY) : Optional.empty(),
             Optional.empty(),
             Optional.empty());
     try {

@@ -86,7 +86,7 @@ public final class BlobIndex implements AutoCloseable {
   }
 
   private void add(Pack pack) {
-    int packSlot = packs.expect(pack);
+    int packSlot = packs.checkSize(pack);
     for (Pack.Blob blob : pack.blobs()) {
       int slot = places.add(blob.id());
       places.set(slot, PACK, packSlot);
@@ -132,7 +132,7 @@ public final class BlobIndex implements AutoCloseable {
     int[] slots =
         ids.stream().mapToInt(places::find).filter(slot -> slot != IdTable.ABSENT).toArray();
     if (slots.length < ids.size()) {
-      repository.lackBlob();
+      repository.recordMissingBlob();
     }
     return select(IntStream.of(slots));
   }
@@ -158,32 +158,32 @@ public final class BlobIndex implements AutoCloseable {
 
   /// Reads blobs, falling back to their other places if necessary. Returns the number that couldn't
   /// be read.
-  public int read(PackReader reader, Selection wanted, PackReader.Sink sink) {
-    List<Pack.Blob> bad = reader.read(wanted, sink);
-    fail(wanted.pack(), bad);
-    Set<Id128> left = bad.stream().map(Pack.Blob::id).collect(Collectors.toSet());
-    for (Selection other : select(left.stream().flatMapToInt(this::placesOf))) {
-      other.blobs().removeIf(blob -> !left.contains(blob.id()));
-      if (!other.pack().equals(wanted.pack()) && !packs.isDeleted(other.pack())) {
-        fail(
+  public int read(PackReader reader, Selection selection, PackReader.Sink sink) {
+    List<Pack.Blob> bad = reader.read(selection, sink);
+    markFailed(selection.pack(), bad);
+    Set<Id128> unread = bad.stream().map(Pack.Blob::id).collect(Collectors.toSet());
+    for (Selection other : select(unread.stream().flatMapToInt(this::placesOf))) {
+      other.blobs().removeIf(blob -> !unread.contains(blob.id()));
+      if (!other.pack().equals(selection.pack()) && !packs.isDeleted(other.pack())) {
+        markFailed(
             other.pack(),
             reader.read(
                 other,
                 (id, blob, length) -> {
-                  left.remove(id);
+                  unread.remove(id);
                   sink.accept(id, blob, length);
                 }));
       }
     }
-    return left.size();
+    return unread.size();
   }
 
   /// Reads and authenticates every byte of a pack.
   public void verify(PackReader reader, Pack pack) {
-    fail(pack.id(), reader.verify(pack, packs.isStoredTwice(pack.id())));
+    markFailed(pack.id(), reader.verify(pack, packs.isStoredTwice(pack.id())));
   }
 
-  private synchronized void fail(Id128 pack, List<Pack.Blob> blobs) {
+  private synchronized void markFailed(Id128 pack, List<Pack.Blob> blobs) {
     if (blobs.isEmpty()) {
       return;
     }
@@ -245,12 +245,13 @@ public final class BlobIndex implements AutoCloseable {
         pack.blobs().stream()
             .filter(blob -> {
               int first = places.find(blob.id());
-              return first == IdTable.ABSENT || (needed.get(first) && counts(first, packSlot));
+              return first == IdTable.ABSENT
+                  || (needed.get(first) && isKeeperPack(first, packSlot));
             })
             .toList());
   }
 
-  private synchronized boolean counts(int first, int packSlot) {
+  private synchronized boolean isKeeperPack(int first, int packSlot) {
     int best = IdTable.ABSENT;
     for (int slot = first; slot != IdTable.ABSENT; slot = places.next(slot)) {
       int pack = places.get(slot, PACK);

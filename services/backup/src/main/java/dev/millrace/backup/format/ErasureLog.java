@@ -42,10 +42,10 @@ public final class ErasureLog {
   }
 
   private static Optional<ErasedList> find(Repository repository, BackupTarget.Earlier earlier) {
-    var then = new Repository(earlier.target(), repository.key(), repository.keys());
-    Optional<ErasedList> found = find(then);
-    if (then.integrity(FILE) == Integrity.UNREADABLE) {
-      throw then.unreadable(FILE);
+    var earlierRepository = new Repository(earlier.target(), repository.key(), repository.keys());
+    Optional<ErasedList> found = find(earlierRepository);
+    if (earlierRepository.integrity(FILE) == Integrity.UNREADABLE) {
+      throw earlierRepository.unreadable(FILE);
     }
     return found;
   }
@@ -68,7 +68,7 @@ public final class ErasureLog {
   }
 
   /// Returns a message that says until when object lock delays erasures, if it delays any.
-  public static Optional<String> waiting(Repository repository) {
+  public static Optional<String> describeDelayedErasures(Repository repository) {
     return repository
         .target()
         .whileLocked(FILE)

@@ -33,7 +33,7 @@ final class IdTable implements AutoCloseable {
   private static final long MAX_UNMAPPED_BYTES = 32 << 20;
 
   /// The multiplier for Fibonacci hashing, which is derived from the golden ratio.
-  private static final long SPREAD = 0x9E3779B97F4A7C15L;
+  private static final long HASH_MULTIPLIER = 0x9E3779B97F4A7C15L;
 
   private final Path scratch;
   private Arena arena = Arena.ofShared();
@@ -77,7 +77,7 @@ final class IdTable implements AutoCloseable {
 
   /// Returns an id's first slot, or [#ABSENT]. Slot numbers can change when an id is added.
   int find(Id128 id) {
-    return probe(home(id), id.high(), id.low());
+    return probe(initialSlot(id), id.high(), id.low());
   }
 
   /// The next slot that has the same id, or [#ABSENT].
@@ -90,7 +90,7 @@ final class IdTable implements AutoCloseable {
     if (size >= capacity / 4 * 3) {
       grow();
     }
-    int slot = home(id);
+    int slot = initialSlot(id);
     while (used(slot)) {
       slot = after(slot);
     }
@@ -128,8 +128,10 @@ final class IdTable implements AutoCloseable {
     return slots.get(ValueLayout.JAVA_LONG, slot * SLOT_BYTES + which * Long.BYTES);
   }
 
-  private int home(Id128 id) {
-    return (int) Math.unsignedMultiplyHigh((id.high() * SPREAD + id.low()) * SPREAD, capacity);
+  private int initialSlot(Id128 id) {
+    return (int)
+        Math.unsignedMultiplyHigh(
+            (id.high() * HASH_MULTIPLIER + id.low()) * HASH_MULTIPLIER, capacity);
   }
 
   private int after(int slot) {

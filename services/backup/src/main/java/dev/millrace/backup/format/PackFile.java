@@ -31,7 +31,7 @@ final class PackFile {
     this.repository = repository;
   }
 
-  void use(Id128 pack) {
+  void selectPack(Id128 pack) {
     ciphers.clear();
     repository.keys().forEach(key -> ciphers.add(key.packCipher(pack)));
   }

@@ -21,11 +21,11 @@ public final class PackList implements AutoCloseable {
 
   // The fields stored for each pack in the table. The first two hold the size of each copy plus
   // one, so that 0 means that the copy doesn't exist.
-  private static final int FIRST = 0;
-  private static final int SECOND = 1;
+  private static final int FIRST_COPY_FIELD = 0;
+  private static final int SECOND_COPY_FIELD = 1;
 
   /// The pack's size according to its table of contents, or 0 while that is unknown.
-  private static final int EXPECTED = 2;
+  private static final int EXPECTED_SIZE_FIELD = 2;
 
   private final Repository repository;
   private final Runnable heartbeat;
@@ -48,8 +48,9 @@ public final class PackList implements AutoCloseable {
             indexFiles.put(file, Math.min(size, Repository.MAX_FILE_BYTES));
           }
         });
-    target.list(Pack.FOLDER, (file, size) -> listed(file, size, FIRST));
-    target.list(Repository.copyOf(Pack.FOLDER), (file, size) -> listed(file, size, SECOND));
+    target.list(Pack.FOLDER, (file, size) -> listed(file, size, FIRST_COPY_FIELD));
+    target.list(
+        Repository.copyOf(Pack.FOLDER), (file, size) -> listed(file, size, SECOND_COPY_FIELD));
   }
 
   private void listed(String file, long size, int copy) {
@@ -66,17 +67,17 @@ public final class PackList implements AutoCloseable {
 
   /// Records a pack's correct size, and reports any copy with a different size as damaged. Returns
   /// the pack's slot.
-  int expect(Pack pack) {
+  int checkSize(Pack pack) {
     int slot = packs.find(pack.id());
-    packs.set(slot, EXPECTED, pack.fileBytes());
-    boolean first = packs.get(slot, FIRST) - 1 == pack.fileBytes();
-    boolean second = packs.get(slot, SECOND) - 1 == pack.fileBytes();
+    packs.set(slot, EXPECTED_SIZE_FIELD, pack.fileBytes());
+    boolean first = packs.get(slot, FIRST_COPY_FIELD) - 1 == pack.fileBytes();
+    boolean second = packs.get(slot, SECOND_COPY_FIELD) - 1 == pack.fileBytes();
     Integrity outcome = first || second ? Integrity.CORRECTED : Integrity.LOST;
     if (!first) {
-      repository.found(Pack.file(pack.id()), outcome);
+      repository.recordDamage(Pack.file(pack.id()), outcome);
     }
     if (!second && isStoredTwice(pack.id())) {
-      repository.found(Repository.copyOf(Pack.file(pack.id())), outcome);
+      repository.recordDamage(Repository.copyOf(Pack.file(pack.id())), outcome);
     }
     return slot;
   }
@@ -133,7 +134,7 @@ public final class PackList implements AutoCloseable {
   public List<Id128> withoutTable() {
     return packs
         .slots()
-        .filter(slot -> packs.get(slot, EXPECTED) == 0 && !deleted.get(slot))
+        .filter(slot -> packs.get(slot, EXPECTED_SIZE_FIELD) == 0 && !deleted.get(slot))
         .mapToObj(packs::id)
         .toList();
   }
@@ -148,7 +149,7 @@ public final class PackList implements AutoCloseable {
   }
 
   public boolean isStoredTwice(Id128 pack) {
-    return packs.get(packs.find(pack), SECOND) > 0;
+    return packs.get(packs.find(pack), SECOND_COPY_FIELD) > 0;
   }
 
   /// The size of all packs, without their second copies.
@@ -176,8 +177,10 @@ public final class PackList implements AutoCloseable {
   }
 
   int fileBytes(int slot) {
-    int expected = packs.get(slot, EXPECTED);
-    return expected > 0 ? expected : Math.max(packs.get(slot, FIRST), packs.get(slot, SECOND)) - 1;
+    int expected = packs.get(slot, EXPECTED_SIZE_FIELD);
+    return expected > 0
+        ? expected
+        : Math.max(packs.get(slot, FIRST_COPY_FIELD), packs.get(slot, SECOND_COPY_FIELD)) - 1;
   }
 
   @Override

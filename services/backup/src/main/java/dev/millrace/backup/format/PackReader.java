@@ -31,10 +31,10 @@ public final class PackReader {
   }
 
   /// Reads some blobs from a pack, and returns those that couldn't be read.
-  List<Pack.Blob> read(BlobIndex.Selection wanted, Sink sink) {
-    String name = Pack.file(wanted.pack());
-    file.use(wanted.pack());
-    List<Pack.Blob> blobs = wanted.blobs();
+  List<Pack.Blob> read(BlobIndex.Selection selection, Sink sink) {
+    String name = Pack.file(selection.pack());
+    file.selectPack(selection.pack());
+    List<Pack.Blob> blobs = selection.blobs();
     List<Pack.Blob> bad = new ArrayList<>();
     for (int first = 0, next = 1; first < blobs.size(); next++) {
       if (next == blobs.size()
@@ -46,17 +46,17 @@ public final class PackReader {
         first = next;
       }
     }
-    return bad.isEmpty() ? bad : readWhole(name, wanted.fileBytes(), bad, false, sink);
+    return bad.isEmpty() ? bad : readWhole(name, selection.fileBytes(), bad, false, sink);
   }
 
   /// Reads and authenticates every byte of a pack, and returns the blobs that couldn't be read.
   ///
-  /// @param twice whether the pack has a second copy
-  List<Pack.Blob> verify(Pack pack, boolean twice) {
+  /// @param hasSecondCopy whether the pack has a second copy
+  List<Pack.Blob> verify(Pack pack, boolean hasSecondCopy) {
     String name = Pack.file(pack.id());
-    file.use(pack.id());
+    file.selectPack(pack.id());
     repository.forgetDamage(name);
-    return readWhole(name, pack.fileBytes(), pack.blobs(), twice, (_, _, _) -> {});
+    return readWhole(name, pack.fileBytes(), pack.blobs(), hasSecondCopy, (_, _, _) -> {});
   }
 
   /// Reads blobs from the whole pack file, using parity and the second copy to recover from damage.
@@ -89,7 +89,7 @@ public final class PackReader {
       }
     }
     for (String copy : damaged) {
-      repository.found(copy, bad.isEmpty() ? Integrity.CORRECTED : worst);
+      repository.recordDamage(copy, bad.isEmpty() ? Integrity.CORRECTED : worst);
     }
     return bad;
   }
@@ -97,33 +97,34 @@ public final class PackReader {
   /// Rewrites a pack with the newest key, unless one of its blobs can't be read. Each blob keeps
   /// its offset and content, so no nonce is ever used for a different plaintext.
   ///
-  /// @param twice whether to write a second copy
-  public void rewrite(Pack pack, boolean twice) {
+  /// @param hasSecondCopy whether to write a second copy
+  public void rewrite(Pack pack, boolean hasSecondCopy) {
     byte[] bytes = new byte[pack.fileBytes()];
     SegmentCipher cipher = repository.key().packCipher(pack.id());
     Map<Id128, Integer> offsets = new HashMap<>();
     pack.blobs().forEach(blob -> offsets.put(blob.id(), blob.offset()));
-    Sink seal =
+    Sink reencrypt =
         (id, blob, length) ->
             cipher.encrypt(blob, 0, length, bytes, Objects.requireNonNull(offsets.get(id)));
-    if (read(new BlobIndex.Selection(pack.id(), pack.fileBytes(), pack.blobs()), seal).isEmpty()) {
-      PackWriter.store(repository, pack, bytes, twice);
+    if (read(new BlobIndex.Selection(pack.id(), pack.fileBytes(), pack.blobs()), reencrypt)
+        .isEmpty()) {
+      PackWriter.store(repository, pack, bytes, hasSecondCopy);
     }
   }
 
   /// Whether a pack is known to be encrypted under the newest key.
   ///
-  /// @param twice whether it has a second copy, which is written last
-  public boolean hasNewestKey(Pack pack, boolean twice) {
+  /// @param hasSecondCopy whether it has a second copy, which is written last
+  public boolean hasNewestKey(Pack pack, boolean hasSecondCopy) {
     String name = Pack.file(pack.id());
-    return file.load(twice ? Repository.copyOf(name) : name, pack.fileBytes()).isPresent()
+    return file.load(hasSecondCopy ? Repository.copyOf(name) : name, pack.fileBytes()).isPresent()
         && file.hasNewestKey(pack.id(), pack.fileBytes());
   }
 
   /// Reads the table of contents from the pack itself.
   Optional<Pack> table(Id128 pack, int fileBytes) {
     String name = Pack.file(pack);
-    file.use(pack);
+    file.selectPack(pack);
     Integrity worst = Integrity.LOST;
     if (fileBytes > 0 && fileBytes < Repository.MAX_FILE_BYTES) {
       for (String copy : List.of(name, Repository.copyOf(name))) {
@@ -131,14 +132,14 @@ public final class PackReader {
         Optional<Pack> table = found.flatMap(_ -> file.table(fileBytes));
         if (table.isPresent()) {
           if (!copy.equals(name) || found.orElseThrow() != Integrity.INTACT) {
-            repository.found(name, Integrity.CORRECTED);
+            repository.recordDamage(name, Integrity.CORRECTED);
           }
           return table;
         }
         worst = worst.worse(found.orElse(worst));
       }
     }
-    repository.found(name, worst);
+    repository.recordDamage(name, worst);
     return Optional.empty();
   }
 }

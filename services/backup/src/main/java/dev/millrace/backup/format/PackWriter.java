@@ -23,17 +23,17 @@ public final class PackWriter {
 
   private final Repository repository;
   private final IndexWriter index;
-  private final boolean twice;
+  private final boolean storeSecondCopy;
   private final List<Pack.Blob> blobs = new ArrayList<>();
   private byte[] file = new byte[0];
   private int used;
   private Id128 pack = Ids.random();
   private SegmentCipher cipher;
 
-  private PackWriter(Repository repository, IndexWriter index, boolean twice) {
+  private PackWriter(Repository repository, IndexWriter index, boolean storeSecondCopy) {
     this.repository = repository;
     this.index = index;
-    this.twice = twice;
+    this.storeSecondCopy = storeSecondCopy;
     this.cipher = repository.key().packCipher(pack);
   }
 
@@ -68,7 +68,7 @@ public final class PackWriter {
       return;
     }
     var full = new Pack(pack, blobs);
-    store(repository, full, file, twice);
+    store(repository, full, file, storeSecondCopy);
     index.add(full);
     blobs.clear();
     used = 0;
@@ -77,12 +77,13 @@ public final class PackWriter {
   }
 
   /// Completes and writes a pack whose encrypted blobs are at the beginning of `file`.
-  static void store(Repository repository, Pack pack, byte[] file, boolean twice) {
+  static void store(Repository repository, Pack pack, byte[] file, boolean storeSecondCopy) {
     byte[] table = pack.encode();
     int used = pack.blobs().getLast().end();
     repository.key().packCipher(pack.id()).encrypt(table, 0, table.length, file, used);
     int end = used + SegmentCipher.encryptedLength(table.length);
     ByteBuffer.wrap(file).putInt(end, used);
-    repository.store(Pack.file(pack.id()), file, Parity.append(file, end + Integer.BYTES), twice);
+    repository.store(
+        Pack.file(pack.id()), file, Parity.append(file, end + Integer.BYTES), storeSecondCopy);
   }
 }

@@ -12,7 +12,7 @@ import java.util.function.Function;
 /// the other pages unchanged, and later snapshots can share them. Not thread-safe.
 public final class PageWriter {
 
-  private static final int USUAL_IDS = 1024;
+  private static final int AVERAGE_IDS_PER_PAGE = 1024;
   private static final int MAX_IDS = 2048;
 
   private final Function<byte[], Id128> store;
@@ -28,7 +28,7 @@ public final class PageWriter {
 
   public void add(Id128 id) {
     Ids.put(page, id);
-    if (id.low() % USUAL_IDS == 0 || !page.hasRemaining()) {
+    if (id.low() % AVERAGE_IDS_PER_PAGE == 0 || !page.hasRemaining()) {
       endPage();
     }
   }

@@ -37,7 +37,7 @@ public final class Repository {
   private static final int MAX_DAMAGED = 10_000;
 
   /// The size of the first read for a document of unknown size.
-  private static final int USUAL_BYTES = 64 << 10;
+  private static final int INITIAL_READ_BYTES = 64 << 10;
 
   /// One copy of a document.
   ///
@@ -155,7 +155,7 @@ public final class Repository {
     if (earlierKeys.isEmpty()) {
       return marker;
     }
-    Copy first = load(BackupTarget.MARKER, USUAL_BYTES);
+    Copy first = load(BackupTarget.MARKER, INITIAL_READ_BYTES);
     if (first.integrity.whole() && first.current) {
       return marker;
     }
@@ -188,9 +188,10 @@ public final class Repository {
 
   /// Writes a file. The second copy is written last and deleted first, so an interruption never
   /// looks like data loss.
-  void store(String file, byte[] bytes, int length, boolean twice) {
+  void store(String file, byte[] bytes, int length, boolean hasSecondCopy) {
     Check.that(length < MAX_FILE_BYTES, "backup file of %d bytes", length);
-    for (String name : twice && writesCopies ? List.of(file, copyOf(file)) : List.of(file)) {
+    for (String name :
+        hasSecondCopy && writesCopies ? List.of(file, copyOf(file)) : List.of(file)) {
       target.write(name, bytes, length);
       writtenBytes.addAndGet(length);
     }
@@ -203,8 +204,8 @@ public final class Repository {
   }
 
   /// Deletes a file, and forgets its damage.
-  public void delete(String file, boolean twice) {
-    if (twice) {
+  public void delete(String file, boolean hasSecondCopy) {
+    if (hasSecondCopy) {
       target.delete(copyOf(file));
     }
     target.delete(file);
@@ -213,7 +214,7 @@ public final class Repository {
 
   /// Reads a document; absent when it is lost or unreadable.
   Optional<byte[]> read(String file) {
-    return read(file, USUAL_BYTES);
+    return read(file, INITIAL_READ_BYTES);
   }
 
   Optional<byte[]> read(String file, long expectedBytes) {
@@ -230,8 +231,8 @@ public final class Repository {
   /// Reads both copies of a document, and returns whether [#repair] has work to do: one copy is
   /// damaged, missing or out of date, and the other is complete.
   public boolean needsRepair(String file) {
-    Copy first = load(file, USUAL_BYTES);
-    Copy second = isStoredTwice(file) ? load(copyOf(file), USUAL_BYTES) : first;
+    Copy first = load(file, INITIAL_READ_BYTES);
+    Copy second = isStoredTwice(file) ? load(copyOf(file), INITIAL_READ_BYTES) : first;
     return choose(file, first, isStoredTwice(file) ? second : Copy.MISSING)
         .filter(plain ->
             !first.equals(new Copy(Integrity.INTACT, plain, true))
@@ -251,10 +252,10 @@ public final class Repository {
         plain.isPresent() ? Integrity.CORRECTED : first.integrity.worse(second.integrity);
 
     if (first.integrity != Integrity.INTACT) {
-      found(file, outcome);
+      recordDamage(file, outcome);
     }
     if (second.integrity != Integrity.INTACT && !second.equals(Copy.MISSING)) {
-      found(copyOf(file), outcome);
+      recordDamage(copyOf(file), outcome);
     }
     return plain;
   }
@@ -292,7 +293,7 @@ public final class Repository {
         }
       }
     } else if (new String(bytes, 0, TITLE.length(), UTF_8).equals(TITLE)) {
-      throw newer();
+      throw newerReleaseError();
     }
     if (found == Integrity.INTACT && file.equals(BackupTarget.MARKER)) {
       throw target.failure(
@@ -302,7 +303,7 @@ public final class Repository {
     return Copy.GARBLED;
   }
 
-  MillraceException newer() {
+  MillraceException newerReleaseError() {
     return target.failure(
         ErrorCode.HOME_VERSION,
         "a newer release of Millrace wrote it: use that release, or a later one");
@@ -317,14 +318,14 @@ public final class Repository {
   }
 
   /// Records that a file was found to be damaged.
-  public void found(String file, Integrity integrity) {
+  public void recordDamage(String file, Integrity integrity) {
     if (integrity != Integrity.INTACT && damage.size() < MAX_DAMAGED) {
       damage.merge(file, integrity, Integrity::worse);
     }
   }
 
   /// Records that a requested blob isn't in any pack.
-  void lackBlob() {
+  void recordMissingBlob() {
     lackedBlob = true;
   }
 

@@ -70,7 +70,7 @@ public final class Snapshots {
     Optional<Snapshot> found =
         repository.read(file(id)).map(json -> RecordJson.read(json, Snapshot.class));
     if (found.isPresent() && found.get().featureFormat() > FeatureFormat.newest()) {
-      throw repository.newer();
+      throw repository.newerReleaseError();
     }
     return found;
   }
@@ -81,12 +81,12 @@ public final class Snapshots {
   }
 
   /// The snapshot with this id, or else the newest one.
-  public Snapshot choose(Optional<String> wanted) {
+  public Snapshot choose(Optional<String> requestedId) {
     List<String> ids = ids();
     if (ids.isEmpty()) {
-      throw none();
+      throw noSnapshotsError();
     }
-    String id = wanted.orElse(ids.getLast());
+    String id = requestedId.orElse(ids.getLast());
     requireListed(id);
     return require(id);
   }
@@ -103,7 +103,7 @@ public final class Snapshots {
   }
 
   /// Returns the error for a repository that has no snapshots.
-  public MillraceException none() {
+  public MillraceException noSnapshotsError() {
     return repository
         .target()
         .failure(

@@ -92,9 +92,9 @@ public record TargetSecrets(
   }
 
   /// Opens the repository for work that can be cancelled. See [BackupTarget#whileWaiting].
-  public Repository open(Runnable check) {
+  public Repository open(Runnable cancellationCheck) {
     Repository repository = repository();
-    repository.target().whileWaiting(check);
+    repository.target().whileWaiting(cancellationCheck);
     return repository.open();
   }
 

@@ -54,21 +54,21 @@ public final class ChunkRestore {
 
   /// Fills a range of volumes, in order.
   ///
-  /// @param filled receives each volume's number once it is durable
+  /// @param onVolumeFilled receives each volume's number once it is durable
   /// @return the failure to report if the backup is missing chunks
   public Optional<String> run(
-      long firstVolume, long lastVolume, VolumeRestorer restorer, LongConsumer filled) {
+      long firstVolume, long lastVolume, VolumeRestorer restorer, LongConsumer onVolumeFilled) {
     Map<VolumeId, Long> sizes = new TreeMap<>();
     LongStream.rangeClosed(firstVolume, lastVolume)
         .mapToObj(VolumeId::new)
         .forEach(volume ->
-            named(volume)
+            referencedChunks(volume)
                 .forEach(id -> sizes.merge(volume, (long) index.encryptedBytes(id), Long::sum)));
     long totalBytes = sizes.values().stream().mapToLong(Long::longValue).sum();
     try (var pool = WorkerPool.withShortQueue(() -> new PackReader(index.repository()))) {
       sizes.forEach((volume, bytes) -> {
         restorer.fill(volume, bytes, row -> fill(row, pool, totalBytes));
-        filled.accept(volume.value());
+        onVolumeFilled.accept(volume.value());
       });
     }
     return missing.get() == 0
@@ -83,7 +83,7 @@ public final class ChunkRestore {
     return missing.get();
   }
 
-  private Stream<Id128> named(VolumeId volume) {
+  private Stream<Id128> referencedChunks(VolumeId volume) {
     return Stream.iterate(
             page(volume, Optional.empty()),
             page -> !page.isEmpty(),
@@ -98,7 +98,7 @@ public final class ChunkRestore {
   }
 
   private void fill(Volume volume, WorkerPool<PackReader> pool, long totalBytes) {
-    named(volume.id())
+    referencedChunks(volume.id())
         .gather(Gatherers.windowFixed(WINDOW_CHUNKS))
         .forEach(ids -> {
           missing.addAndGet(ids.size());
@@ -108,7 +108,7 @@ public final class ChunkRestore {
               missing.addAndGet(
                   index.read(reader, selection, batch::add) - selection.blobs().size());
               batch.flush();
-              progress.at(doneBytes.addAndGet(selection.encryptedBytes()), totalBytes);
+              progress.report(doneBytes.addAndGet(selection.encryptedBytes()), totalBytes);
             });
           }
         });
@@ -127,7 +127,7 @@ public final class ChunkRestore {
 
     void add(Id128 id, byte[] blob, int length) {
       EncryptedChunk chunk = Blobs.chunk(id, blob, length);
-      if (!ChunkBatch.takes(chunk)) {
+      if (!ChunkBatch.isSmallEnough(chunk)) {
         chunks.put(volume, chunk);
         return;
       }

@@ -46,7 +46,7 @@ final class RestoredState {
   }
 
   /// Applies all the changes, and returns notices for the operator.
-  List<String> establish(BackupRecords.Restored restored, ErasedList erased, MasterKeys keys) {
+  List<String> prepare(BackupRecords.Restored restored, ErasedList erased, MasterKeys keys) {
     List<String> notes = new ArrayList<>();
     records.change(BackupRecords.RESTORED.put(StorePause.KEY, restored));
     disownTargets(restored, keys);
@@ -86,7 +86,7 @@ final class RestoredState {
       records.change(BackupRecords.TARGETS.put(target.address(), known.disowned()));
       // Forget the expected snapshots, because the original store may have pruned them since.
       for (StoredDisk disk : new DiskRecords(catalog, clock).of(target.address())) {
-        SnapshotIds held = SnapshotIds.NONE.holding(disk.snapshots().held());
+        SnapshotIds held = SnapshotIds.NONE.withHeld(disk.snapshots().held());
         records.change(DiskRecords.put(disk.with(held, disk.lastGoodMillis())));
       }
     }

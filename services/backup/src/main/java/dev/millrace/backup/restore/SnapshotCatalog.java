@@ -36,7 +36,7 @@ final class SnapshotCatalog {
     for (String page : snapshot.versions()) {
       PageReader.Rows found = pages.rows(page);
       catalog.rows().add(found.rows());
-      gaps.pass(found);
+      gaps.examine(found);
       doneBytes += found.rows().stream().mapToLong(row -> row.value().length).sum();
       progress.accept(doneBytes);
     }

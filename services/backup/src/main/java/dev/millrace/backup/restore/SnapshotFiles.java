@@ -121,13 +121,13 @@ public final class SnapshotFiles implements AutoCloseable {
     for (String page :
         snapshot.versions().subList(firstPage(bucket, from), snapshot.versions().size())) {
       PageReader.Rows found = pages.rows(page);
-      gaps.pass(found);
+      gaps.examine(found);
       for (CatalogRow row : found.rows()) {
         if (row.compareToPrefix(bucket, prefix) == 0 && row.compareToPrefix(bucket, from) >= 0) {
           ObjectVersion version = row.version(bucket.name());
           if (!history.isEmpty() && !version.key().equals(history.getFirst().key())) {
             if (!visitor.test(history)) {
-              gaps.requireNone(bucket, prefix, unread());
+              gaps.requireNone(bucket, prefix, firstUnreadableFile());
               return;
             }
             history = new ArrayList<>();
@@ -142,16 +142,16 @@ public final class SnapshotFiles implements AutoCloseable {
     if (!history.isEmpty()) {
       var _ = visitor.test(history);
     }
-    gaps.requireNone(bucket, prefix, unread());
+    gaps.requireNone(bucket, prefix, firstUnreadableFile());
   }
 
-  private Optional<String> unread() {
+  private Optional<String> firstUnreadableFile() {
     return index.repository().firstUnreadable();
   }
 
   /// Explains why some of the snapshot's rows are unavailable, and what to do about it.
-  private String lackOfRows() {
-    return unread()
+  private String explainMissingRows() {
+    return firstUnreadableFile()
         .map(file ->
             "the target can't read %s, which may be intact: check the disk or network share, and try again"
                 .formatted(file))
@@ -170,7 +170,7 @@ public final class SnapshotFiles implements AutoCloseable {
     for (String page : snapshot.general().reversed()) {
       PageReader.Rows found = pages.rows(page);
       if (!found.complete()) {
-        failures.accept("backup: some buckets may be left out, because " + lackOfRows());
+        failures.accept("backup: some buckets may be left out, because " + explainMissingRows());
       }
       boolean any =
           buckets.addAll(found.rows().stream().flatMap(row -> row.bucket().stream()).toList());
@@ -212,7 +212,7 @@ public final class SnapshotFiles implements AutoCloseable {
                 "bucket '%s': it can't be looked up, because %s%s"
                     .formatted(
                         name,
-                        lackOfRows(),
+                        explainMissingRows(),
                         unnamed.isEmpty()
                             ? ""
                             : ". Its files may be in "
@@ -256,7 +256,7 @@ public final class SnapshotFiles implements AutoCloseable {
     DataKey key = keys.unwrap(version.stored().readableKey());
     switch (version.stored().content()) {
       case Content.Inline inline ->
-          open(
+          decryptTo(
               new ChunkCipher(key, inline.sealedAs(), (int) version.sizeBytes()),
               inline.sealed().toArray(),
               sink);
@@ -265,12 +265,12 @@ public final class SnapshotFiles implements AutoCloseable {
           var cipher = new ChunkCipher(key, extent.chunk(), extent.lengthBytes());
           List<BlobIndex.Selection> found = index.locate(List.of(Ids.ofChunk(extent.chunk())));
           if (found.isEmpty()
-              || index.read(packs, found.getFirst(), (_, blob, _) -> open(cipher, blob, sink))
+              || index.read(packs, found.getFirst(), (_, blob, _) -> decryptTo(cipher, blob, sink))
                   > 0) {
             throw new MillraceException(
                 ErrorCode.CORRUPT_DATA,
                 Text.printable(version.bucket() + "/" + version.key())
-                    + (unread().isPresent()
+                    + (firstUnreadableFile().isPresent()
                         ? ": a part of it can't be read: check the disk or network share, or try another target"
                         : ": the backup lacks a part of it: try another target"));
           }
@@ -279,7 +279,7 @@ public final class SnapshotFiles implements AutoCloseable {
     }
   }
 
-  private void open(ChunkCipher cipher, byte[] encrypted, OutputStream sink) {
+  private void decryptTo(ChunkCipher cipher, byte[] encrypted, OutputStream sink) {
     try {
       for (int i = 0; i < cipher.frameCount(); i++) {
         sink.write(

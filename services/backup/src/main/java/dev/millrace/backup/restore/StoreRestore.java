@@ -83,7 +83,7 @@ public final class StoreRestore {
         var catalog = new CatalogImport(config)) {
       failures.addAll(
           SnapshotCatalog.read(
-              snapshot, new PageReader(index), catalog, done -> progress.at(done, 0)));
+              snapshot, new PageReader(index), catalog, done -> progress.report(done, 0)));
       notes.addAll(destination.settings().apply(settings(catalog)));
       config.ids().startAfter(catalog.lastId());
       catalog
@@ -107,13 +107,13 @@ public final class StoreRestore {
               Optional.empty());
       notes.addAll(
           new RestoredState(catalog, config.ids(), config.clock())
-              .establish(restored, ErasureLog.read(index, snapshot), keys));
-      ErasureLog.waiting(repository)
+              .prepare(restored, ErasureLog.read(index, snapshot), keys));
+      ErasureLog.describeDelayedErasures(repository)
           .ifPresent(it -> notes.add(it + ": repeat any intended erasures in this store"));
       destination
           .disks()
           .ifPresent(disks -> {
-            fitPolicies(catalog);
+            resetClusterPolicies(catalog);
             new ChunkRestore(index, catalog, EncryptedChunks.of(catalog, disks.nodes()), progress)
                 .run(1, lastVolume, restorer(catalog, disks.volumes()), _ -> {})
                 .ifPresent(failures::add);
@@ -154,7 +154,7 @@ public final class StoreRestore {
 
   /// Resets storage policies that need several machines, because a single machine couldn't write to
   /// those buckets.
-  private void fitPolicies(Catalog catalog) {
+  private void resetClusterPolicies(Catalog catalog) {
     for (Bucket bucket : CatalogQuery.ListBuckets.all(catalog::query).toList()) {
       if (bucket.policy().target(1) > 1) {
         catalog.execute(

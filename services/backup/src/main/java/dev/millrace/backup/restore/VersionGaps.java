@@ -28,35 +28,35 @@ final class VersionGaps {
     }
   }
 
-  private static final int NAMED_GAPS = 20;
+  private static final int MAX_LISTED_GAPS = 20;
   private static final int MAX_GAPS = 1000;
 
   private final LongFunction<Bucket> buckets;
   private final List<Gap> gaps = new ArrayList<>();
   private Optional<CatalogRow> last = Optional.empty();
-  private boolean open;
+  private boolean inGap;
 
   VersionGaps(LongFunction<Bucket> buckets) {
     this.buckets = buckets;
   }
 
   /// Examines the next page for gaps.
-  void pass(PageReader.Rows page) {
+  void examine(PageReader.Rows page) {
     List<CatalogRow> rows = page.rows();
     for (int i = 0; i < rows.size(); i++) {
-      open |= page.gaps().contains(i);
-      end(Optional.of(rows.get(i)));
+      inGap |= page.gaps().contains(i);
+      closeGap(Optional.of(rows.get(i)));
     }
-    open |= page.gaps().contains(rows.size());
+    inGap |= page.gaps().contains(rows.size());
   }
 
-  private void end(Optional<CatalogRow> next) {
-    if (open) {
+  private void closeGap(Optional<CatalogRow> next) {
+    if (inGap) {
       // Once the limit is reached, extend the last gap instead of adding another.
       Optional<CatalogRow> before = gaps.size() == MAX_GAPS ? gaps.removeLast().before : last;
       gaps.add(new Gap(before, next));
     }
-    open = false;
+    inGap = false;
     last = next;
   }
 
@@ -86,7 +86,7 @@ final class VersionGaps {
   }
 
   private Optional<String> describe(Predicate<Gap> which, Predicate<CatalogRow> named) {
-    end(Optional.empty());
+    closeGap(Optional.empty());
     List<String> places =
         gaps.stream()
             .filter(which)
@@ -99,8 +99,8 @@ final class VersionGaps {
     return places.isEmpty()
         ? Optional.empty()
         : Optional.of(
-            String.join(", ", places.subList(0, Math.min(NAMED_GAPS, places.size())))
-                + (places.size() > NAMED_GAPS ? ", and in other places" : ""));
+            String.join(", ", places.subList(0, Math.min(MAX_LISTED_GAPS, places.size())))
+                + (places.size() > MAX_LISTED_GAPS ? ", and in other places" : ""));
   }
 
   private String name(CatalogRow row) {

@@ -82,7 +82,7 @@ final class ChunkCopy {
     }
     worker.packs.add(Ids.ofChunk(chunk), worker.blob, length.getAsInt());
     long bytes = copiedBytes.addAndGet(length.getAsInt());
-    progress.at(bytes, Math.max(bytes, bytes / copied.incrementAndGet() * count));
+    progress.report(bytes, Math.max(bytes, bytes / copied.incrementAndGet() * count));
   }
 
   private OptionalInt read(ChunkId chunk, Worker worker) {

@@ -53,7 +53,7 @@ final class DamagedFiles {
           if (row.version(bucket.name()) instanceof StoredVersion version
               && lacksChunk(version, index)
               && !erased.covers(version, keys)) {
-            if (found.size() == ProblemMessages.MAX_NAMED) {
+            if (found.size() == ProblemMessages.MAX_LISTED) {
               found.put(
                   version.id(),
                   ProblemMessages.message(

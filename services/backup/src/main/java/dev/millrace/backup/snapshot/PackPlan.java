@@ -15,7 +15,7 @@ import java.util.Set;
 record PackPlan(Set<Id128> delete, Set<Id128> repack, long freedBytes) {
 
   /// A pack is repacked when less than this share of it is needed.
-  private static final double MIN_NEEDED = 0.8;
+  private static final double MIN_NEEDED_SHARE = 0.8;
 
   /// Small packs are merged once there are this many. Each backup leaves a few.
   static final int MANY_SMALL_PACKS = 32;
@@ -53,7 +53,7 @@ record PackPlan(Set<Id128> delete, Set<Id128> repack, long freedBytes) {
     long freedBytes = 0;
     for (Use use : packs) {
       boolean wasteful =
-          use.unneededBytes > 0 && (thorough || use.neededBytes < MIN_NEEDED * use.bytes());
+          use.unneededBytes > 0 && (thorough || use.neededBytes < MIN_NEEDED_SHARE * use.bytes());
       if (use.pinned) {
         continue;
       }

@@ -13,7 +13,7 @@ import java.util.Set;
 public final class ProblemMessages {
 
   /// The maximum number of files or snapshots listed in a report.
-  static final int MAX_NAMED = 50;
+  static final int MAX_LISTED = 50;
 
   private ProblemMessages() {}
 
@@ -32,7 +32,7 @@ public final class ProblemMessages {
   }
 
   /// Returns a backup file that couldn't be read and that may contain a snapshot's missing parts.
-  static Optional<String> unread(Repository repository, SnapshotState snapshot) {
+  static Optional<String> unreadableFile(Repository repository, SnapshotState snapshot) {
     if (snapshot.summary().isEmpty()) {
       return Optional.of(Snapshots.file(snapshot.id()))
           .filter(file -> repository.integrity(file) == Integrity.UNREADABLE);
@@ -41,7 +41,7 @@ public final class ProblemMessages {
   }
 
   static String damaged(Repository repository, SnapshotState snapshot) {
-    Optional<String> unread = unread(repository, snapshot);
+    Optional<String> unread = unreadableFile(repository, snapshot);
     if (unread.isPresent()) {
       return message(
           repository,

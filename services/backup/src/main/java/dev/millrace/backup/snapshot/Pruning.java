@@ -112,14 +112,16 @@ public final class Pruning {
       delete(known.unsettled().stream().filter(id -> !ids.contains(id)).toList());
       delete(removed.stream().map(SnapshotSummary::id).toList());
       long writtenBytes = repository.writtenBytes();
-      boolean clean = deletePacks(inspection, repacking, plan, newIndex, states);
+      boolean noUnneededBlobs = deletePacks(inspection, repacking, plan, newIndex, states);
       long freedBytes = repacking.deletedBytes() - (repository.writtenBytes() - writtenBytes);
       var _ = inspection.note(states);
       return new Outcome(
           kept,
           removed,
           Math.max(0, freedBytes),
-          thorough && clean && !kept.isEmpty() ? Optional.of(oldestMillis) : Optional.empty());
+          thorough && noUnneededBlobs && !kept.isEmpty()
+              ? Optional.of(oldestMillis)
+              : Optional.empty());
     }
   }
 
@@ -133,14 +135,14 @@ public final class Pruning {
       List<SnapshotState> states) {
     BlobIndex index = inspection.index();
     repository.target().discardPartial();
-    var clean = new AtomicBoolean(repacking.deleteWithoutTable(states, _ -> true));
-    boolean hasAllTables = clean.get();
+    var noUnneededBlobs = new AtomicBoolean(repacking.deleteWithoutTable(states, _ -> true));
+    boolean hasAllTables = noUnneededBlobs.get();
     repacking.run(
         plan,
         pack -> {
           newIndex.add(pack);
           if (index.neededOf(pack).blobs().size() < pack.blobs().size()) {
-            clean.set(false);
+            noUnneededBlobs.set(false);
           }
         });
     // Keep missing packs in the index: they may reappear, and verification reports them until then.
@@ -153,7 +155,7 @@ public final class Pruning {
         repository.delete(file);
       }
     }
-    return clean.get();
+    return noUnneededBlobs.get();
   }
 
   private void refuse(SnapshotState snapshot) {
@@ -181,16 +183,17 @@ public final class Pruning {
         TargetInspection.begin(repository, scratch, progress, _ -> {})) {
       List<SnapshotState> others = new ArrayList<>(inspection.mark(ids));
       SnapshotState state = others.remove(ids.indexOf(id));
-      if (!force && ProblemMessages.unread(repository, state).isPresent()) {
+      if (!force && ProblemMessages.unreadableFile(repository, state).isPresent()) {
         throw new MillraceException(
             ErrorCode.IO_ERROR,
             ProblemMessages.damaged(repository, state) + ". Nothing was deleted");
       }
       if (!held && !state.damaged()) {
-        throw stays(id, "is intact, so it was kept: use prune to remove intact snapshots");
+        throw notDeletedError(
+            id, "is intact, so it was kept: use prune to remove intact snapshots");
       }
       if (others.stream().allMatch(SnapshotState::damaged)) {
-        throw stays(
+        throw notDeletedError(
             id,
             "was kept because there is no other undamaged snapshot: create one with 'millrace backup run'");
       }
@@ -199,7 +202,7 @@ public final class Pruning {
     }
   }
 
-  private MillraceException stays(String id, String why) {
+  private MillraceException notDeletedError(String id, String why) {
     return repository.target().failure(ErrorCode.PRECONDITION_FAILED, "snapshot " + id + " " + why);
   }
 

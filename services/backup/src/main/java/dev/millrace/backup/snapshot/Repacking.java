@@ -133,7 +133,7 @@ final class Repacking {
   private void delete(Id128 pack) {
     progress.requireSoleWriter();
     deletedBytes += index.packs().delete(pack);
-    progress.at(deletedBytes, 0);
+    progress.report(deletedBytes, 0);
   }
 
   long deletedBytes() {

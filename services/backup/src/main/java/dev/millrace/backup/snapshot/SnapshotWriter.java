@@ -60,7 +60,7 @@ public final class SnapshotWriter {
 
   /// A query for this task's record, whose revision shows how recent a copy of the catalog is.
   private static final CatalogQuery.GetRecord TASK =
-      new CatalogQuery.GetRecord(BackupRecords.RUNNING.name(), BackupRecords.ONLY);
+      new CatalogQuery.GetRecord(BackupRecords.RUNNING.name(), BackupRecords.SINGLETON_KEY);
 
   private final Source store;
   private final Repository repository;
@@ -92,10 +92,10 @@ public final class SnapshotWriter {
       newIndex.flush();
       long createdMillis = store.clock().latestMillis();
       Optional<String> foreign = ErasureLog.extend(repository, ErasedList.read(store.catalog()));
-      long renewal = revision(store.catalog().query(TASK));
+      long taskRevision = revision(store.catalog().query(TASK));
       store.checkpoint().accept(checkpoint);
       try (var tables = new RocksTables(checkpoint)) {
-        if (revision(new Queries(tables).execute(TASK)) < renewal) {
+        if (revision(new Queries(tables).execute(TASK)) < taskRevision) {
           throw new MillraceException(
               ErrorCode.UNAVAILABLE,
               "backup: the catalog returned an outdated checkpoint: check the disk that holds the home, and run it again");
@@ -129,7 +129,7 @@ public final class SnapshotWriter {
           if (!index.hasInSoundPack(id)) {
             packs.add(id, blob, blob.length);
           }
-          progress.at(repository.writtenBytes(), 0);
+          progress.report(repository.writtenBytes(), 0);
           return id;
         };
     var general = new PageWriter(save);

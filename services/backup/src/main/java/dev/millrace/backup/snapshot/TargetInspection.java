@@ -41,17 +41,18 @@ final class TargetInspection implements AutoCloseable {
   private final TaskProgress progress;
   private final BlobIndex index;
   private final PackReader reader;
-  private final Optional<DamageNote> note;
+  private final Optional<DamageNote> previousNote;
   private final Set<Id128> verified = new HashSet<>();
   private final Set<Id128> lostBlobs = new HashSet<>();
   private final List<Pack> missingPacks = new ArrayList<>();
 
-  private TargetInspection(BlobIndex index, Optional<DamageNote> note, TaskProgress progress) {
+  private TargetInspection(
+      BlobIndex index, Optional<DamageNote> previousNote, TaskProgress progress) {
     this.repository = index.repository();
     this.progress = progress;
     this.index = index;
     this.reader = new PackReader(repository);
-    this.note = note;
+    this.previousNote = previousNote;
   }
 
   /// Loads the index, and rereads the packs that were recorded as damaged or that look damaged.
@@ -59,10 +60,12 @@ final class TargetInspection implements AutoCloseable {
   /// @param unindexed receives the packs that aren't in any index file
   static TargetInspection begin(
       Repository repository, Path scratch, TaskProgress progress, Consumer<Pack> unindexed) {
-    Optional<DamageNote> note = DamageNote.find(repository);
+    Optional<DamageNote> previousNote = DamageNote.find(repository);
     var inspection =
         new TargetInspection(
-            BlobIndex.load(repository, scratch, progress::check, unindexed), note, progress);
+            BlobIndex.load(repository, scratch, progress::check, unindexed),
+            previousNote,
+            progress);
     try {
       inspection.verify(
           Stream.concat(
@@ -83,7 +86,7 @@ final class TargetInspection implements AutoCloseable {
 
   /// Returns the damage that the last task recorded.
   DamageNote recordedDamage() {
-    return note.orElse(DamageNote.EMPTY);
+    return previousNote.orElse(DamageNote.EMPTY);
   }
 
   /// Reads all bytes of these packs, unless this inspection has done so.
@@ -110,7 +113,7 @@ final class TargetInspection implements AutoCloseable {
   ///
   /// @param dryRun whether to fail without updating the damage note
   void requireReadable(boolean dryRun) {
-    if (note.isEmpty()) {
+    if (previousNote.isEmpty()) {
       throw repository
           .target()
           .failure(
@@ -198,7 +201,7 @@ final class TargetInspection implements AutoCloseable {
           .forEachMissing(pack -> {
             if (pack.blobs().stream().map(Pack.Blob::id).anyMatch(lostBlobs::contains)) {
               missingPacks.add(pack);
-              repository.found(Pack.file(pack.id()), Integrity.LOST);
+              repository.recordDamage(Pack.file(pack.id()), Integrity.LOST);
             }
           });
     }
@@ -221,7 +224,7 @@ final class TargetInspection implements AutoCloseable {
   private Optional<String> write(Map<String, Long> snapshots) {
     var next = new DamageNote(List.copyOf(repository.damage().keySet()), snapshots);
     try {
-      if (!note.equals(Optional.of(next))) {
+      if (!previousNote.equals(Optional.of(next))) {
         next.write(repository);
       }
       return Optional.empty();

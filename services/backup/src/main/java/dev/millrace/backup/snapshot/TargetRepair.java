@@ -48,28 +48,28 @@ public final class TargetRepair {
       List<SnapshotState> states = inspection.mark(ids);
       known.found(states);
       Optional<String> missing = ProblemMessages.missing(repository, known.expected(), ids);
-      boolean newKey = !marker.earlierKeys().isEmpty();
+      boolean keyWasReplaced = !marker.earlierKeys().isEmpty();
       TargetInspection.documents(ids).forEach(this::repair);
-      repairPacks(inspection.index(), newKey);
-      boolean traced =
+      repairPacks(inspection.index(), keyWasReplaced);
+      boolean allBlobsKnown =
           missing.isEmpty()
               && ids.containsAll(known.unsettled())
               && states.stream().allMatch(SnapshotState::traced);
-      boolean hasAllTables = traced && removeLostPacks(inspection, states);
+      boolean hasAllTables = allBlobsKnown && removeLostPacks(inspection, states);
       newIndex.flush();
-      repairIndex(inspection.index(), newKey, hasAllTables);
+      repairIndex(inspection.index(), keyWasReplaced, hasAllTables);
       List<String> failures = new ArrayList<>(missing.stream().toList());
       failures.addAll(failures(inspection, states));
       inspection.note(states).ifPresent(failures::add);
-      boolean sound =
+      boolean undamaged =
           failures.isEmpty()
               && repository.damage().isEmpty()
               && states.stream().noneMatch(SnapshotState::damaged);
-      if (newKey && sound) {
+      if (keyWasReplaced && undamaged) {
         progress.requireSoleWriter();
         repository.claim(new TargetMarker(marker.owner(), marker.disk(), List.of()));
       }
-      return new Outcome(states, failures, newKey && !sound);
+      return new Outcome(states, failures, keyWasReplaced && !undamaged);
     }
   }
 
@@ -81,29 +81,29 @@ public final class TargetRepair {
     }
   }
 
-  private void repairPacks(BlobIndex index, boolean newKey) {
+  private void repairPacks(BlobIndex index, boolean keyWasReplaced) {
     try (var pool = WorkerPool.withShortQueue(() -> new PackReader(repository))) {
       index
           .packs()
           .forEach(pack -> {
             String file = Pack.file(pack.id());
             boolean hasCopy = index.packs().isStoredTwice(pack.id());
-            boolean twice =
+            boolean storeTwice =
                 hasCopy
                     || (repository.writesCopies()
                         && pack.blobs().stream().map(Pack.Blob::id).anyMatch(index::isOfCatalog));
             Integrity found = repository.integrity(file);
-            boolean due =
-                twice != hasCopy
+            boolean needsRewrite =
+                storeTwice != hasCopy
                     || found == Integrity.CORRECTED
                     || repository.integrity(Repository.copyOf(file)) == Integrity.CORRECTED;
-            if (found.whole() && (due || newKey)) {
+            if (found.whole() && (needsRewrite || keyWasReplaced)) {
               pool.submit(reader -> {
-                if (due || !reader.hasNewestKey(pack, hasCopy)) {
+                if (needsRewrite || !reader.hasNewestKey(pack, hasCopy)) {
                   progress.requireSoleWriter();
-                  reader.rewrite(pack, twice);
+                  reader.rewrite(pack, storeTwice);
                 }
-                progress.at(repository.writtenBytes(), 0);
+                progress.report(repository.writtenBytes(), 0);
               });
             }
           });
@@ -128,13 +128,13 @@ public final class TargetRepair {
 
   /// Repairs the index files. A lost one can be deleted, because its packs have been added to a new
   /// index file.
-  private void repairIndex(BlobIndex index, boolean newKey, boolean hasAllTables) {
+  private void repairIndex(BlobIndex index, boolean keyWasReplaced, boolean hasAllTables) {
     for (String file : index.packs().indexFiles()) {
       Integrity found = repository.integrity(file);
       if (found == Integrity.LOST && hasAllTables) {
         progress.requireSoleWriter();
         repository.delete(file);
-      } else if (found == Integrity.CORRECTED || newKey) {
+      } else if (found == Integrity.CORRECTED || keyWasReplaced) {
         repair(file);
       }
     }
@@ -153,11 +153,11 @@ public final class TargetRepair {
                         ? !it.getValue().whole()
                         : damaged && it.getValue() == Integrity.UNREADABLE)
                 .map(it -> ProblemMessages.ofFile(repository, it.getKey()))
-                .limit(ProblemMessages.MAX_NAMED),
+                .limit(ProblemMessages.MAX_LISTED),
             states.stream()
                 .filter(it -> it.damaged() && it.absentParts() > noted.getOrDefault(it.id(), 0L))
                 .map(it -> ProblemMessages.damaged(repository, it))
-                .limit(ProblemMessages.MAX_NAMED))
+                .limit(ProblemMessages.MAX_LISTED))
         .toList();
   }
 }

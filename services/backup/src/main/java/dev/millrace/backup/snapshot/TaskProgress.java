@@ -10,7 +10,7 @@ public interface TaskProgress {
   /// Reports the progress, and does what [#check] does.
   ///
   /// @param totalBytes 0 while it is not known
-  void at(long doneBytes, long totalBytes);
+  void report(long doneBytes, long totalBytes);
 
   /// Throws unless this task is still the target's only writer. Call it before writing a snapshot
   /// or deleting a file.
@@ -27,7 +27,7 @@ public interface TaskProgress {
       }
 
       @Override
-      public void at(long doneBytes, long totalBytes) {
+      public void report(long doneBytes, long totalBytes) {
         check.run();
       }
     };

@@ -95,7 +95,7 @@ public final class Verification {
     List<String> ids = repository.snapshots().ids();
     Optional<String> missing = ProblemMessages.missing(repository, known.expected(), ids);
     if (ids.isEmpty() && missing.isEmpty()) {
-      throw repository.snapshots().none();
+      throw repository.snapshots().noSnapshotsError();
     }
     try (TargetInspection inspection =
         TargetInspection.begin(repository, scratch, progress, _ -> {})) {
@@ -114,10 +114,10 @@ public final class Verification {
           states.reversed().stream().filter(it -> it.absentParts() > 0).toList();
       if (!onlyNew || !inspection.newDamage().isEmpty()) {
         repository.damage().keySet().stream()
-            .limit(ProblemMessages.MAX_NAMED)
+            .limit(ProblemMessages.MAX_LISTED)
             .forEach(file -> failures.add(ProblemMessages.ofFile(repository, file)));
         lacking.stream()
-            .limit(ProblemMessages.MAX_NAMED)
+            .limit(ProblemMessages.MAX_LISTED)
             .forEach(it -> failures.add(ProblemMessages.damaged(repository, it)));
         failures.addAll(DamagedFiles.of(inspection.index(), lacking, progress));
       }
@@ -146,7 +146,7 @@ public final class Verification {
               pool.submit(reader -> {
                 index.verify(reader, pack);
                 long done = readBytes.addAndGet(pack.fileBytes());
-                progress.at(done, Math.max(done, totalBytes));
+                progress.report(done, Math.max(done, totalBytes));
               });
             }
           });

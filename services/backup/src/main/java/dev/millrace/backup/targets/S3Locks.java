@@ -33,18 +33,18 @@ import java.util.stream.Gatherers;
 record S3Locks(S3Folder folder, Clock clock) {
 
   /// A file that holds the lock expiry time of all files older than itself.
-  static final String NOTE = "millrace-locked";
+  static final String EXPIRY_FILE = "millrace-locked";
 
-  private static final List<String> STARTS =
+  private static final List<String> FILE_PREFIXES =
       List.of("millrace-", "snapshots/", "index/", "packs/", BackupTarget.COPIES);
 
   /// Matches the backup's own files. A lock can't be undone, so other files in the same bucket are
   /// left alone.
-  private static final Pattern OWN =
+  private static final Pattern BACKUP_FILE_NAME =
       Pattern.compile(
           "(copies/)?(millrace-(backup|erased)|snapshots/\\d{8}-[0-9a-f]{8}|(index|packs/..)/[0-9a-f]{32})");
 
-  private static final int STEPS = 4;
+  private static final int STEPS_PER_PERIOD = 4;
   private static final int REQUESTS_AT_ONCE = 8;
 
   /// The bucket's object lock configuration.
@@ -84,12 +84,12 @@ record S3Locks(S3Folder folder, Clock clock) {
   Optional<String> renew(Runnable check) {
     Setting setting = setting();
     var inventory = new S3Inventory(folder);
-    boolean recorded = setting.enabled && inventory.exists();
-    if (recorded) {
-      inventory.write(STARTS);
+    boolean hasInventory = setting.enabled && inventory.exists();
+    if (hasInventory) {
+      inventory.write(FILE_PREFIXES);
     }
-    if (setting.period.isPresent() && renew(setting.period.get(), check) && !recorded) {
-      inventory.write(STARTS);
+    if (setting.period.isPresent() && renew(setting.period.get(), check) && !hasInventory) {
+      inventory.write(FILE_PREFIXES);
       return Optional.of(
           "the server changes a file's timestamp when its lock is extended, so --as-of can't go back before this backup, and an attacker with the access key could interfere with it: upgrade the server");
     }
@@ -116,29 +116,30 @@ record S3Locks(S3Folder folder, Clock clock) {
   private boolean renew(DefaultRetention period, Runnable check) {
     long periodMillis =
         Duration.ofDays(period.years() ? 366L * period.count() : period.count()).toMillis();
-    long stepMillis = periodMillis / STEPS;
+    long stepMillis = periodMillis / STEPS_PER_PERIOD;
     var wanted =
         new Retention(
             period.mode(),
             Math.ceilDiv(clock.currentMillis() + periodMillis, stepMillis) * stepMillis);
     Bytes note = note(wanted.untilMillis());
-    Optional<ListedVersion> lastNote = folder.find(NOTE);
+    Optional<ListedVersion> lastNote = folder.find(EXPIRY_FILE);
     boolean sameNote =
         lastNote.isPresent()
-            && folder.ask(Request.get(folder.path(NOTE), Map.of())).body().equals(note);
+            && folder.ask(Request.get(folder.path(EXPIRY_FILE), Map.of())).body().equals(note);
     long doneMillis = sameNote ? lastNote.get().modifiedMillis() : Long.MIN_VALUE;
     Optional<ListedVersion> oldestExtended =
-        STARTS.stream()
+        FILE_PREFIXES.stream()
             .flatMap(start -> folder.listing(start).entries())
-            .filter(
-                it -> it.modifiedMillis() >= doneMillis && OWN.matcher(folder.file(it)).matches())
+            .filter(it ->
+                it.modifiedMillis() >= doneMillis
+                    && BACKUP_FILE_NAME.matcher(folder.file(it)).matches())
             .gather(
                 Gatherers.mapConcurrent(REQUESTS_AT_ONCE, it -> Map.entry(it, extend(it, wanted))))
             .peek(_ -> check.run())
             .filter(it -> it.getValue().untilMillis() == wanted.untilMillis())
             .map(Map.Entry::getKey)
             .min(Comparator.comparingLong(ListedVersion::modifiedMillis));
-    folder.require(Request.put(folder.path(NOTE), Map.of(), note));
+    folder.require(Request.put(folder.path(EXPIRY_FILE), Map.of(), note));
     return oldestExtended
         .flatMap(old ->
             folder.find(folder.file(old)).filter(it -> it.modifiedMillis() > old.modifiedMillis()))
@@ -151,7 +152,7 @@ record S3Locks(S3Folder folder, Clock clock) {
 
   /// Returns when a snapshot's run finished extending the locks, or else the snapshot's own time.
   long endOfRun(long snapshotMillis) {
-    return folder.history(NOTE).stream()
+    return folder.history(EXPIRY_FILE).stream()
         .filter(it -> it.sizeBytes() == note(0).length() && it.modifiedMillis() >= snapshotMillis)
         .mapToLong(ListedVersion::modifiedMillis)
         .min()
@@ -207,7 +208,7 @@ record S3Locks(S3Folder folder, Clock clock) {
   private Optional<Retention> retention(ListedVersion version) {
     BufferedResponse response =
         folder.ask(Request.of("GET", folder.bucket(), version, Map.of("retention", "")));
-    if (response.refused(ErrorResponse::unset)) {
+    if (response.refused(ErrorResponse::meansNotConfigured)) {
       return Optional.empty();
     }
     if (response.errorResponse().isPresent()) {

@@ -51,7 +51,7 @@ final class S3Target implements BackupTarget {
   private final S3Folder folder;
   private final S3Locks locks;
   private final long asOfMillis;
-  private volatile Runnable check = () -> {};
+  private volatile Runnable cancellationCheck = () -> {};
 
   @GuardedBy("this")
   private @Nullable Predicate<ListedVersion> state;
@@ -73,7 +73,8 @@ final class S3Target implements BackupTarget {
           "no access key: set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY to credentials for that server");
     }
     var access = ServerAccess.of(address, name -> Optional.ofNullable(variables.get(name)));
-    var client = new S3Client(address.server(), access, clock, pause.andThen(_ -> check.run()));
+    var client =
+        new S3Client(address.server(), access, clock, pause.andThen(_ -> cancellationCheck.run()));
     String prefix = address.prefix().isEmpty() ? "" : address.prefix().replaceFirst("/*$", "/");
     this.folder = new S3Folder(this, client, bucket, prefix);
     this.locks = new S3Locks(folder, clock);
@@ -100,7 +101,7 @@ final class S3Target implements BackupTarget {
 
   /// Returns the filter that selects the point in time to show: for each file, the target shows the
   /// newest version that passes it.
-  private synchronized Predicate<ListedVersion> state() {
+  private synchronized Predicate<ListedVersion> versionFilter() {
     if (state == null) {
       state = asOfMillis == PRESENT ? _ -> true : new S3Inventory(folder).asOf(asOfMillis);
     }
@@ -113,8 +114,8 @@ final class S3Target implements BackupTarget {
   }
 
   @Override
-  public void whileWaiting(Runnable check) {
-    this.check = check;
+  public void whileWaiting(Runnable cancellationCheck) {
+    this.cancellationCheck = cancellationCheck;
   }
 
   @Override
@@ -139,7 +140,7 @@ final class S3Target implements BackupTarget {
   }
 
   private Optional<ListedVersion> current(List<ListedVersion> history) {
-    return history.stream().filter(state()).findFirst().filter(it -> !it.deleteMarker());
+    return history.stream().filter(versionFilter()).findFirst().filter(it -> !it.deleteMarker());
   }
 
   @Override
@@ -240,7 +241,7 @@ final class S3Target implements BackupTarget {
   /// same keys.
   @Override
   public List<String> inspect(Catalog store) {
-    boolean known = bucketIn(store).isPresent();
+    boolean existedBefore = bucketIn(store).isPresent();
     create();
     Optional<BucketName> bucket = bucketIn(store);
     if (bucket.isPresent()) {
@@ -253,7 +254,7 @@ final class S3Target implements BackupTarget {
         folder
             .history(probe)
             .forEach(it -> folder.ask(Request.of("DELETE", folder.bucket(), it, Map.of())));
-        if (!known) {
+        if (!existedBefore) {
           folder.ask(Request.of("DELETE", folder.bucket(), Map.of()));
         }
         throw failure(
@@ -280,12 +281,12 @@ final class S3Target implements BackupTarget {
   @Override
   public Optional<String> renewLocks() {
     requirePresent();
-    return locks.renew(check);
+    return locks.renew(cancellationCheck);
   }
 
   @Override
   public Optional<Earlier> whileLocked(String file) {
-    List<S3Locks.Replaced> locked = locks.replaced(file, state());
+    List<S3Locks.Replaced> locked = locks.replaced(file, versionFilter());
     return locked.stream()
         .map(S3Locks.Replaced::untilMillis)
         .max(Long::compare)

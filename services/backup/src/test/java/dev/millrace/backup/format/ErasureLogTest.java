@@ -48,7 +48,7 @@ final class ErasureLogTest {
     runAfterDays(0, ErasedList.EMPTY);
     runAfterDays(1, ERASED);
     assertThat(holds()).isTrue();
-    assertThat(ErasureLog.waiting(repository)).isEmpty();
+    assertThat(ErasureLog.describeDelayedErasures(repository)).isEmpty();
   }
 
   @Test
@@ -57,7 +57,7 @@ final class ErasureLogTest {
     runAfterDays(0, ErasedList.EMPTY);
     runAfterDays(100, ErasedList.EMPTY);
     runAfterDays(1, ERASED);
-    assertThat(ErasureLog.waiting(repository))
+    assertThat(ErasureLog.describeDelayedErasures(repository))
         .get()
         .asString()
         .contains("until 2026-07-09T00:00:00Z");
@@ -72,6 +72,6 @@ final class ErasureLogTest {
 
     clock.advanceMillis(Duration.ofDays(2).toMillis());
     assertThat(holds()).isTrue();
-    assertThat(ErasureLog.waiting(repository)).isEmpty();
+    assertThat(ErasureLog.describeDelayedErasures(repository)).isEmpty();
   }
 }

@@ -465,7 +465,10 @@ final class MovesTest {
   void anAcceptedJobFindsItsInputAfterAMoveAndARequestDoesNot() {
     ObjectInfo input = put("in/a", "text");
     move(store, request("in/", "done/"));
-    assertThat(JobSources.accepted(store.catalog, input.ref(), JobSources::input).key().value())
+    assertThat(
+            JobSources.findFollowingMoves(store.catalog, input.ref(), JobSources::input)
+                .key()
+                .value())
         .isEqualTo("done/a");
     assertRefused("in/a", () -> JobSources.input(store.catalog, input.ref()));
   }

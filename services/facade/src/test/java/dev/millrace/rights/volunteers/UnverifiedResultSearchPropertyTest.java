@@ -127,7 +127,7 @@ final class UnverifiedResultSearchPropertyTest {
   void manyResultsAreNamedInTurn() {
     IntStream.range(0, 12).forEach(i -> publish("out" + i, liar));
     suspend();
-    assertThat(problems()).hasSize(UnverifiedResultSearch.NAMED_JOBS + 1);
+    assertThat(problems()).hasSize(UnverifiedResultSearch.MAX_REPORTED_JOBS + 1);
     IntStream.range(0, 10).forEach(i -> store.put(LAB, "out" + i, "right"));
     assertThat(problems()).hasSize(2).allMatch(text -> text.matches("lab/out1[01] may be .*"));
   }

@@ -33,11 +33,11 @@ public record CopyOriginRecorder(Catalog catalog, ContentStore content, Guard ri
   private static final int MAX_CANDIDATES = 16;
 
   public void addTo(Handlers handlers) {
-    handlers.addAction(MoveOperations.NOTE_COPY, this::note);
-    handlers.addAction(EraseOperations.NOTE_ROWS, this::noteRows);
+    handlers.addAction(MoveOperations.NOTE_COPY, this::recordCopySource);
+    handlers.addAction(EraseOperations.NOTE_ROWS, this::recordParameterTable);
   }
 
-  private void noteRows(Caller caller, EraseOperations.RowTable table) {
+  private void recordParameterTable(Caller caller, EraseOperations.RowTable table) {
     JobInfo job = rights.jobs(caller).progress(table.job()).job();
     if (!job.spec().program().settings().rows()
         || table.sizeBytes() <= 0
@@ -63,7 +63,7 @@ public record CopyOriginRecorder(Catalog catalog, ContentStore content, Guard ri
     }
   }
 
-  private void note(Caller caller, MoveOperations.Copied request) {
+  private void recordCopySource(Caller caller, MoveOperations.Copied request) {
     if (request.candidates().size() > MAX_CANDIDATES) {
       throw new MillraceException(
           ErrorCode.TOO_LARGE, "candidates: more than " + MAX_CANDIDATES + ": send fewer");
@@ -76,7 +76,7 @@ public record CopyOriginRecorder(Catalog catalog, ContentStore content, Guard ri
                 .filter(source -> isCopy(copy, source))
                 .findFirst()
                 .ifPresent(source ->
-                    CopySources.note(
+                    CopySources.recordSources(
                         catalog,
                         copy.id(),
                         copy.stored(),

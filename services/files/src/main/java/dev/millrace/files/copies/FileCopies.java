@@ -72,7 +72,7 @@ public final class FileCopies {
   static Copies count(List<Volume> volumes, StoragePolicy policy, ClusterStatus status) {
     List<NodeId> masters =
         status.masters().stream().map(voter -> voter.master().id().node()).toList();
-    List<List<NodeId>> parts =
+    List<List<NodeId>> nodesPerVolume =
         volumes.isEmpty()
             ? List.of(masters)
             : volumes.stream()
@@ -80,17 +80,18 @@ public final class FileCopies {
                 .toList();
     List<Member> members = status.members();
     long copies =
-        parts.stream()
-            .mapToLong(
-                part -> members.stream().filter(m -> isOn(m) && part.contains(m.id())).count())
+        nodesPerVolume.stream()
+            .mapToLong(part ->
+                members.stream().filter(m -> isAvailable(m) && part.contains(m.id())).count())
             .min()
             .orElseThrow();
     List<Holder> holders =
         members.stream()
-            .filter(member -> parts.stream().anyMatch(part -> part.contains(member.id())))
+            .filter(member -> nodesPerVolume.stream().anyMatch(part -> part.contains(member.id())))
             .map(member ->
                 new Holder(
-                    member.labels().getOrDefault("machine", member.id().brief()), isOn(member)))
+                    member.labels().getOrDefault("machine", member.id().brief()),
+                    isAvailable(member)))
             .sorted(Comparator.comparing(Holder::machine))
             .toList();
     Optional<Copies> stripes =
@@ -100,7 +101,7 @@ public final class FileCopies {
                 new Copies(
                     (int)
                         members.stream()
-                            .filter(m -> isOn(m) && row.members().contains(m.id()))
+                            .filter(m -> isAvailable(m) && row.members().contains(m.id()))
                             .count(),
                     row.policy().members(),
                     holders,
@@ -109,11 +110,11 @@ public final class FileCopies {
     if (stripes.isPresent() && stripes.get().copies() - stripes.get().needed() < copies) {
       return stripes.get();
     }
-    int wanted =
+    int targetCopies =
         volumes.isEmpty()
             ? masters.size()
             : policy.target((int) status.domains()) - policy.needed() + 1;
-    return new Copies((int) copies, wanted, holders);
+    return new Copies((int) copies, targetCopies, holders);
   }
 
   private static Optional<Popularity> popularity(PartCalls.Spread spread, ClusterStatus status) {
@@ -132,7 +133,7 @@ public final class FileCopies {
         : Optional.empty();
   }
 
-  private static boolean isOn(Member member) {
+  private static boolean isAvailable(Member member) {
     return member.liveness() != Liveness.LOST;
   }
 }

@@ -22,19 +22,20 @@ import java.util.stream.Gatherers;
 /// failure, a file may exist under both names.
 final class CopyingMove {
   /// The number of concurrent changes. Concurrent changes share one catalog commit.
-  private static final int AT_ONCE = 16;
+  private static final int CONCURRENT_CHANGES = 16;
 
   private final Catalog catalog;
   private final Files files;
 
   CopyingMove(MoveParts parts, Move move) {
     this.catalog = parts.catalog();
-    this.files = parts.guard().files(move.unchecked());
+    this.files = parts.guard().files(move.callerWithAllPermissions());
   }
 
   /// @param keys keys that all move to the same bucket
-  /// @param follow updates the records that refer to the copied files, such as links
-  void run(List<SourceKey> keys, Consumer<List<MovedKey>> follow) {
+  /// @param updateDependentRecords updates the records that refer to the copied files, such as
+  ///   links
+  void run(List<SourceKey> keys, Consumer<List<MovedKey>> updateDependentRecords) {
     List<SourceKey> live = keys.stream().filter(SourceKey::live).toList();
     QuotaCheck.requireRoom(
         catalog,
@@ -42,9 +43,9 @@ final class CopyingMove {
         () ->
             StorageUse.ofVersions(
                 live.stream().mapToLong(key -> key.newest().sizeBytes()).sum(), live.size()));
-    follow.accept(each(live, this::copy));
+    updateDependentRecords.accept(applyToEach(live, this::copy));
     var _ =
-        each(
+        applyToEach(
             live,
             key ->
                 files.delete(
@@ -60,11 +61,12 @@ final class CopyingMove {
 
   /// Applies a change to each key, skipping files that another request has changed or removed in
   /// the meantime.
-  private static <T> List<T> each(List<SourceKey> keys, Function<SourceKey, T> change) {
+  private static <T> List<T> applyToEach(List<SourceKey> keys, Function<SourceKey, T> change) {
     return keys.stream()
         .gather(
             Gatherers.mapConcurrent(
-                AT_ONCE, key -> UncheckedVersionLookup.unlessMissing(() -> change.apply(key))))
+                CONCURRENT_CHANGES,
+                key -> UncheckedVersionLookup.unlessMissing(() -> change.apply(key))))
         .flatMap(Optional::stream)
         .toList();
   }

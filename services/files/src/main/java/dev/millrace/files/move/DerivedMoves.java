@@ -18,21 +18,21 @@ import java.util.Set;
 /// that refer to files by name (`MoveParticipant`). Thread-safe.
 record DerivedMoves(MoveParts parts) {
   /// Limits the total size of a move's names, which must fit into one record.
-  private static final int NAME_BYTES = RecordChange.VALUE_BYTES / 2;
+  private static final int MAX_TOTAL_NAME_BYTES = RecordChange.VALUE_BYTES / 2;
 
   /// Returns the move extended with the results that can move too. The participants report the
   /// other results in their plans.
   Move addTo(Move move) {
     List<Renamed> all = new ArrayList<>(move.renames());
     long bytes = all.stream().mapToLong(DerivedMoves::bytes).sum();
-    for (int asked = 0; asked < all.size(); ) {
+    for (int expandedCount = 0; expandedCount < all.size(); ) {
       Move added =
-          with(move, all.subList(asked, all.size()))
-              .unchanged(new UncheckedVersionLookup(parts.catalog()));
-      asked = all.size();
+          with(move, all.subList(expandedCount, all.size()))
+              .withoutChangedFiles(new UncheckedVersionLookup(parts.catalog()));
+      expandedCount = all.size();
       Iterator<Renamed> results =
           parts.participants().stream().flatMap(it -> it.derived(added)).iterator();
-      while (bytes < NAME_BYTES && results.hasNext()) {
+      while (bytes < MAX_TOTAL_NAME_BYTES && results.hasNext()) {
         Renamed result = results.next();
         if (all.stream().noneMatch(it -> MovePrecheck.overlap(it, result))
             && canMove(move, result)) {
@@ -68,12 +68,12 @@ record DerivedMoves(MoveParts parts) {
     parts.participants().stream()
         .flatMap(it -> it.consequences(move))
         .map(this::addTo)
-        .forEach(later -> {
+        .forEach(triggeredMove -> {
           parts.participants().stream()
-              .flatMap(it -> it.predict(later).stream())
+              .flatMap(it -> it.predict(triggeredMove).stream())
               .map(it -> new Effect("result", it.outcome(), "For the results: " + it.text()))
               .forEach(effects::add);
-          predict(later, effects);
+          predict(triggeredMove, effects);
         });
   }
 }

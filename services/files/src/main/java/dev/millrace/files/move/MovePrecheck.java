@@ -38,8 +38,8 @@ import java.util.stream.Stream;
 /// would be merged). Not thread-safe.
 final class MovePrecheck {
   private static final int MAX_RENAMES = 1000;
-  private static final int NAMED_CONFLICTS = 100;
-  private static final int NAMED_JOINS = 10;
+  private static final int MAX_LISTED_CONFLICTS = 100;
+  private static final int MAX_LISTED_JOINS = 10;
 
   private final Move move;
   private final Catalog catalog;
@@ -47,16 +47,16 @@ final class MovePrecheck {
   private final long nowMillis;
   private final boolean withHistories;
   private final List<KeyScope> conflicts = new ArrayList<>();
-  private final Map<QuotaScope, StorageUse> growth = new HashMap<>();
-  private Optional<KeyScope> merged = Optional.empty();
+  private final Map<QuotaScope, StorageUse> quotaChanges = new HashMap<>();
+  private Optional<KeyScope> firstMergedFolder = Optional.empty();
   private final List<KeyScope> joins = new ArrayList<>();
-  private final List<KeyScope> onlyTrash = new ArrayList<>();
+  private final List<KeyScope> foldersWithOnlyDeletedFiles = new ArrayList<>();
   private long joinCount;
-  private boolean occupied;
+  private boolean anyDestinationHasFiles;
   private long conflictCount;
   private long files;
   private long sizeBytes;
-  private long untilMillis;
+  private long newestStoredMillis;
 
   /// @param withHistories false when only the current versions will be copied
   MovePrecheck(Move move, Catalog catalog, long nowMillis, boolean withHistories) {
@@ -121,20 +121,21 @@ final class MovePrecheck {
   /// Checks one rename. Fails with `NO_SUCH_BUCKET`, `NO_SUCH_KEY`, `INVALID_KEY`, or any error
   /// that [ObjectCommand.Move] would raise.
   ///
-  /// @param asked false for a rename that was added automatically, whose files aren't counted
-  void add(Renamed rename, boolean asked) {
+  /// @param requestedByUser false for a rename that was added automatically, whose files aren't
+  ///   counted
+  void add(Renamed rename, boolean requestedByUser) {
     Bucket source = catalog.query(new CatalogQuery.GetBucket(rename.from().bucket()));
     Bucket target = catalog.query(new CatalogQuery.GetBucket(rename.to().bucket()));
     boolean taken = versions.current(rename.to()).findAny().isPresent();
-    occupied |= taken;
+    anyDestinationHasFiles |= taken;
     boolean vacant = versions.isVacant(rename.to());
     if (!vacant
         && rename.to().folder()
         && versions.current(rename.to()).allMatch(Listed::folderMarker)) {
-      onlyTrash.add(rename.to());
+      foldersWithOnlyDeletedFiles.add(rename.to());
     }
-    if (asked && taken && rename.to().folder() && merged.isEmpty()) {
-      merged = Optional.of(rename.to());
+    if (requestedByUser && taken && rename.to().folder() && firstMergedFolder.isEmpty()) {
+      firstMergedFolder = Optional.of(rename.to());
     }
     Iterator<List<SourceKey>> pages =
         SourceKey.of(versions, rename, Optional.empty())
@@ -142,16 +143,16 @@ final class MovePrecheck {
             .iterator();
     // If the move was previewed, a missing source isn't an error: it may have been moved away or
     // destroyed since the preview.
-    if (!pages.hasNext() && !(asked && move.cutoff().isPresent())) {
+    if (!pages.hasNext() && !(requestedByUser && move.cutoff().isPresent())) {
       throw NotFoundErrors.object(source.name(), rename.from().path());
     }
     StorageUse use = StorageUse.NONE;
     while (pages.hasNext()) {
       List<SourceKey> keys = new ArrayList<>(pages.next());
-      keys.removeAll(SourceKey.changed(versions, move, keys));
+      keys.removeAll(SourceKey.changedSincePreview(versions, move, keys));
       for (SourceKey key : keys) {
         check(key, source, target);
-        use = use.plus(count(key, asked));
+        use = use.plus(count(key, requestedByUser));
       }
       if (taken) {
         findConflicts(keys);
@@ -189,12 +190,13 @@ final class MovePrecheck {
   }
 
   /// Adds a key to the totals, and returns how much quota its history uses.
-  private StorageUse count(SourceKey key, boolean asked) {
-    if (asked && key.isFile()) {
+  private StorageUse count(SourceKey key, boolean requestedByUser) {
+    if (requestedByUser && key.isFile()) {
       files++;
       sizeBytes += key.newest().sizeBytes();
     }
-    key.history().forEach(entry -> untilMillis = Math.max(untilMillis, entry.storedMillis()));
+    key.history()
+        .forEach(entry -> newestStoredMillis = Math.max(newestStoredMillis, entry.storedMillis()));
     return key.history().stream()
         .filter(entry -> !entry.deleteMarker())
         .map(entry -> StorageUse.ofVersions(entry.sizeBytes(), 1))
@@ -204,7 +206,7 @@ final class MovePrecheck {
   private void findConflicts(List<SourceKey> keys) {
     List<Optional<Listed>> occupants = SourceKey.filesAtDestination(versions, keys);
     for (int i = 0; i < keys.size(); i++) {
-      if (keys.get(i).conflictsWith(occupants.get(i)) && ++conflictCount <= NAMED_CONFLICTS) {
+      if (keys.get(i).conflictsWith(occupants.get(i)) && ++conflictCount <= MAX_LISTED_CONFLICTS) {
         conflicts.add(keys.get(i).to());
       }
     }
@@ -212,9 +214,9 @@ final class MovePrecheck {
 
   private void findJoins(List<SourceKey> keys) {
     for (KeyScope name :
-        SourceKey.joins(
+        SourceKey.mergedHistoryNames(
             versions, keys.stream().filter(it -> withHistories || it.live()).toList())) {
-      if (++joinCount <= NAMED_JOINS) {
+      if (++joinCount <= MAX_LISTED_JOINS) {
         joins.add(name);
       }
     }
@@ -230,7 +232,7 @@ final class MovePrecheck {
                   joins.stream().map(KeyScope::toString).collect(Collectors.joining(", ")),
                   joinCount > joins.size() ? " and " + (joinCount - joins.size()) + " more" : ""));
     }
-    for (KeyScope folder : onlyTrash) {
+    for (KeyScope folder : foldersWithOnlyDeletedFiles) {
       texts.add(
           folder
               + " looks empty, but contains deleted files. They will be merged with this folder’s deleted files, and will move with it in future.");
@@ -242,32 +244,33 @@ final class MovePrecheck {
 
   private void charge(BucketName bucket, StorageUse change) {
     QuotaScope scope = QuotaScope.of(bucket);
-    growth.merge(scope, change, StorageUse::plus);
+    quotaChanges.merge(scope, change, StorageUse::plus);
     new QuotaRecords(catalog::query)
         .quota(scope)
         .maker()
-        .ifPresent(maker -> growth.merge(maker, change, StorageUse::plus));
+        .ifPresent(maker -> quotaChanges.merge(maker, change, StorageUse::plus));
   }
 
   /// Fails with `QUOTA_EXCEEDED` if the move would run out of quota halfway.
-  void requireRoom() {
+  void requireQuota() {
     var quotas = new QuotaRecords(catalog::query);
-    growth.forEach(
+    quotaChanges.forEach(
         (scope, change) -> quotas.quota(scope).require(scope, quotas.use(scope), change));
   }
 
   /// Rejects the move if it would merge folders, hit a conflict or join histories, and the request
   /// doesn't say how to handle that.
-  void requireAnswers(MoveOperations.Request request) {
-    if (merged.isPresent() && !request.merge()) {
-      throw invalid(merged.get(), "it already exists: choose another name, or merge the folders");
+  void requireConflictChoices(MoveOperations.Request request) {
+    if (firstMergedFolder.isPresent() && !request.merge()) {
+      throw invalid(
+          firstMergedFolder.get(), "it already exists: choose another name, or merge the folders");
     }
     if (conflictCount > 0 && request.onConflict().isEmpty()) {
       throw invalid(
           conflicts.getFirst(),
           "it already exists"
               + (conflictCount > 1 ? ", as do " + (conflictCount - 1) + " more" : "")
-              + (merged.isPresent()
+              + (firstMergedFolder.isPresent()
                   ? ": choose whether to skip or replace such files"
                   : ": choose another name"));
     }
@@ -280,7 +283,12 @@ final class MovePrecheck {
 
   MoveOperations.Plan plan(List<MoveOperations.Effect> effects) {
     return new MoveOperations.Plan(
-        files, sizeBytes, merged.isPresent(), conflictCount, List.copyOf(conflicts), effects);
+        files,
+        sizeBytes,
+        firstMergedFolder.isPresent(),
+        conflictCount,
+        List.copyOf(conflicts),
+        effects);
   }
 
   MoveOrder order(MoveOperations.Request request) {
@@ -290,8 +298,8 @@ final class MovePrecheck {
         move.renames(),
         request.onConflict(),
         move.leaveRights(),
-        untilMillis,
-        occupied,
+        newestStoredMillis,
+        anyDestinationHasFiles,
         request.renames().size(),
         move.cutoff());
   }

@@ -27,8 +27,8 @@ record MoveState(
     return new MoveState(account, rename, key, progress, endedMillis);
   }
 
-  MoveState plus(long movedFiles, long leftFiles, Optional<String> problem) {
-    return with(movedFiles, leftFiles, progress.problem().or(() -> problem), endedMillis);
+  MoveState plus(long movedFiles, long filesLeftBehind, Optional<String> problem) {
+    return with(movedFiles, filesLeftBehind, progress.problem().or(() -> problem), endedMillis);
   }
 
   /// Returns the state after a failure that affects all remaining files. They are counted as left

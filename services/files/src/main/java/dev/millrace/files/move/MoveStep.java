@@ -38,14 +38,14 @@ import java.util.stream.Collectors;
 /// name at all times, and any gateway can take the next step. Not thread-safe.
 final class MoveStep {
   /// Limits the size of a batch, because a larger command would delay other writers.
-  private static final int KEYS = 500;
+  private static final int MAX_BATCH_KEYS = 500;
 
-  private static final int VERSIONS = 5000;
+  private static final int MAX_BATCH_VERSIONS = 5000;
 
   /// The number of attempts for a single key that others keep changing.
-  private static final int ATTEMPTS = 20;
+  private static final int MAX_ATTEMPTS = 20;
 
-  private static final int NAMED_FILES = 10;
+  private static final int MAX_LISTED_FILES = 10;
 
   private final MoveParts parts;
   private final Records records;
@@ -70,7 +70,7 @@ final class MoveStep {
       if (state.next() >= order.renames().size()) {
         MoveState last = state;
         for (MoveParticipant participant : parts.participants()) {
-          last = last.plus(0, 0, refusal(() -> participant.finish(move)));
+          last = last.plus(0, 0, runHook(() -> participant.finish(move)));
         }
         records.change(
             MoveState.KIND.replace(row, last.ended(parts.clock().currentMillis())),
@@ -92,7 +92,7 @@ final class MoveStep {
 
   /// Runs a participant's hook, and returns the reason if it refuses. A refusal ends the move,
   /// which would otherwise be retried forever.
-  private static Optional<String> refusal(Runnable hook) {
+  private static Optional<String> runHook(Runnable hook) {
     try {
       hook.run();
       return Optional.empty();
@@ -118,12 +118,12 @@ final class MoveStep {
     Optional<String> refused =
         row.value().begun()
             ? Optional.empty()
-            : refusal(() -> parts.participants().forEach(it -> it.begin(move)));
+            : runHook(() -> parts.participants().forEach(it -> it.begin(move)));
     if (refused.isPresent()) {
       stop(refused.get());
       return;
     }
-    int limit = KEYS;
+    int limit = MAX_BATCH_KEYS;
     for (int attempt = 1; ; attempt++) {
       var batch = new Batch(move, limit);
       try {
@@ -141,8 +141,8 @@ final class MoveStep {
           stop(why);
           return;
         }
-        if (batch.keys.size() <= 1 && !(changed && attempt < ATTEMPTS)) {
-          long files = batch.keys.stream().filter(this::counts).count();
+        if (batch.keys.size() <= 1 && !(changed && attempt < MAX_ATTEMPTS)) {
+          long files = batch.keys.stream().filter(this::countsTowardsProgress).count();
           records.change(MoveState.KIND.replace(row, batch.next.plus(0, files, Optional.of(why))));
           return;
         }
@@ -151,7 +151,7 @@ final class MoveStep {
     }
   }
 
-  private boolean counts(SourceKey key) {
+  private boolean countsTowardsProgress(SourceKey key) {
     return key.isFile() && order.renames().indexOf(key.rename()) < order.asked();
   }
 
@@ -164,12 +164,13 @@ final class MoveStep {
     Batch(Move move, int limit) {
       this.move = move;
       int versionCount = 0;
-      while (next.next() < order.renames().size() && joins(order.renames().get(next.next()))) {
+      while (next.next() < order.renames().size()
+          && hasSameBuckets(order.renames().get(next.next()))) {
         Renamed rename = order.renames().get(next.next());
         for (var rest = SourceKey.of(versions, rename, next.after()).iterator(); rest.hasNext(); ) {
           SourceKey key = rest.next();
           versionCount += key.history().size();
-          if (!keys.isEmpty() && (keys.size() == limit || versionCount > VERSIONS)) {
+          if (!keys.isEmpty() && (keys.size() == limit || versionCount > MAX_BATCH_VERSIONS)) {
             return;
           }
           keys.add(key);
@@ -179,7 +180,7 @@ final class MoveStep {
       }
     }
 
-    private boolean joins(Renamed rename) {
+    private boolean hasSameBuckets(Renamed rename) {
       return keys.isEmpty()
           || (keys.getFirst().rename().from().bucket().equals(rename.from().bucket())
               && keys.getFirst().rename().to().bucket().equals(rename.to().bucket()));
@@ -196,11 +197,11 @@ final class MoveStep {
               ? SourceKey.filesAtDestination(versions, keys)
               : Collections.nCopies(keys.size(), Optional.empty());
       Map<SourceKey, Optional<Listed>> moving = new LinkedHashMap<>();
-      Set<SourceKey> changed = SourceKey.changed(versions, move, keys);
+      Set<SourceKey> changed = SourceKey.changedSincePreview(versions, move, keys);
       MoveState after = next.plus(0, 0, skipped(changed));
       for (int i = 0; i < keys.size(); i++) {
         SourceKey key = keys.get(i);
-        int files = counts(key) ? 1 : 0;
+        int files = countsTowardsProgress(key) ? 1 : 0;
         if (changed.contains(key)) {
           after = after.plus(0, files, Optional.empty());
         } else if (key.history().getLast().storedMillis() > order.untilMillis()) {
@@ -217,7 +218,7 @@ final class MoveStep {
         } else if (move.skips() && mayConflict && key.belongsToSkippedReport(versions)) {
           after = after.plus(0, files, Optional.empty());
         } else if (key.to().path().isEmpty()) {
-          deleteMarker(key);
+          deleteFolderMarker(key);
         } else {
           moving.put(key, occupants.get(i));
           after = after.plus(files, 0, Optional.empty());
@@ -227,7 +228,7 @@ final class MoveStep {
       if (moving.isEmpty()) {
         records.change(state);
       } else if (records.inForce(FeatureFormat.MOVES)) {
-        moveWhole(moving, state);
+        moveWithHistories(moving, state);
       } else if (mayConflict) {
         new CopyingMove(parts, move)
             .run(List.copyOf(moving.keySet()), moved -> records.change(changes(moved, state)));
@@ -244,12 +245,12 @@ final class MoveStep {
           changed.stream()
               .map(it -> Text.printable(it.from().toString()))
               .sorted()
-              .limit(NAMED_FILES)
+              .limit(MAX_LISTED_FILES)
               .collect(
                   Collectors.joining(
                       ", ",
                       "Skipped because the file or its destination changed after the preview: ",
-                      changed.size() > NAMED_FILES ? " and others" : "")));
+                      changed.size() > MAX_LISTED_FILES ? " and others" : "")));
     }
 
     private static Optional<String> problem(SourceKey key, String why) {
@@ -261,7 +262,7 @@ final class MoveStep {
     }
 
     /// Deletes the marker of a folder that becomes the root of a bucket, which needs no marker.
-    private void deleteMarker(SourceKey key) {
+    private void deleteFolderMarker(SourceKey key) {
       if (key.live() && key.newest().folderMarker()) {
         var _ =
             parts
@@ -272,7 +273,7 @@ final class MoveStep {
       }
     }
 
-    private void moveWhole(Map<SourceKey, Optional<Listed>> moving, RecordChange state) {
+    private void moveWithHistories(Map<SourceKey, Optional<Listed>> moving, RecordChange state) {
       List<KeyMove> wholes = new ArrayList<>();
       List<MovedKey> moved = new ArrayList<>();
       moving.forEach((key, occupant) -> {

@@ -53,11 +53,12 @@ import java.util.regex.Pattern;
 /// the client keeps calling to advance a larger one. The background task [Duty#MOVES] finishes
 /// moves that no request is advancing. Thread-safe. See decision 137.
 public final class Moves {
-  private static final Duration SLICE = Duration.ofSeconds(1);
-  private static final Duration RETENTION = Duration.ofMinutes(10);
+  private static final Duration WORK_TIME_PER_REQUEST = Duration.ofSeconds(1);
+  private static final Duration KEEP_FINISHED_STATE = Duration.ofMinutes(10);
 
   /// The format of [Moved#next]: the move's id, and the number of files reported so far.
-  private static final Pattern NEXT = Pattern.compile("move:([0-9a-f]{32}):(\\d{1,18})");
+  private static final Pattern CONTINUATION_TOKEN =
+      Pattern.compile("move:([0-9a-f]{32}):(\\d{1,18})");
 
   private final MoveParts parts;
   private final Records records;
@@ -65,7 +66,7 @@ public final class Moves {
   private final DerivedMoves derived;
 
   /// The move states that the last run of the background task saw.
-  private volatile Set<Row<MoveState>> seen = Set.of();
+  private volatile Set<Row<MoveState>> previousStates = Set.of();
 
   public Moves(MoveParts parts) {
     this.parts = parts;
@@ -164,7 +165,7 @@ public final class Moves {
     request.cutoff().ifPresent(_ -> records.requireFormat(FeatureFormat.RELEASE_06));
     Move asked =
         new Move(caller, request.renames(), request.leaveRights(), skips, request.cutoff())
-            .unchanged(versions);
+            .withoutChangedFiles(versions);
     List<Renamed> all = new ArrayList<>(request.renames());
     for (MoveParticipant participant : parts.participants()) {
       for (Renamed it : participant.companions(asked)) {
@@ -196,7 +197,7 @@ public final class Moves {
     move.renames().stream()
         .skip(request.renames().size())
         .forEach(companion -> precheck.add(companion, false));
-    precheck.requireRoom();
+    precheck.requireQuota();
     return precheck;
   }
 
@@ -222,7 +223,7 @@ public final class Moves {
     }
     Move move = withCompanions(caller, request);
     MovePrecheck precheck = precheck(move, request);
-    precheck.requireAnswers(request);
+    precheck.requireConflictChoices(request);
     Plan plan = precheck.plan(effects(move));
     String id = parts.ids().timeOrdered().toString();
     var progress =
@@ -232,18 +233,18 @@ public final class Moves {
             0,
             plan.files(),
             0,
-            links(plan, Outcome.FOLLOWS),
-            links(plan, Outcome.STAYS),
+            countLinks(plan, Outcome.FOLLOWS),
+            countLinks(plan, Outcome.STAYS),
             Optional.empty());
     records.change(
         MoveOrder.KIND.create(id, precheck.order(request)),
         MoveState.KIND.create(
             id, new MoveState(caller.id(), 0, Optional.empty(), progress, Optional.empty())));
     move.renames().forEach(it -> parts.audit().record(caller, Event.move(it.from(), it.to())));
-    return work(id);
+    return advanceBriefly(id);
   }
 
-  private static long links(Plan plan, Outcome outcome) {
+  private static long countLinks(Plan plan, Outcome outcome) {
     return plan.effects().stream()
         .filter(it -> it.subject().equals(Effect.LINK) && it.outcome() == outcome)
         .count();
@@ -257,11 +258,11 @@ public final class Moves {
     for (Row<MoveOrder> row : records.all(MoveOrder.KIND, "")) {
       MoveOrder order = row.value();
       if (order.account().equals(caller.id()) && order.renames().containsAll(renames)) {
-        return Optional.of(work(row.key()));
+        return Optional.of(advanceBriefly(row.key()));
       }
       for (Renamed rename : renames) {
         if (order.renames().stream().anyMatch(it -> MovePrecheck.overlap(it, rename))
-            && !work(row.key()).done()) {
+            && !advanceBriefly(row.key()).done()) {
           throw new MillraceException(
               ErrorCode.BUSY,
               Text.printable(rename.from().toString())
@@ -276,11 +277,11 @@ public final class Moves {
     if (!caller.administrator() && !state(id).value().account().equals(caller.id())) {
       throw unknown();
     }
-    return work(id);
+    return advanceBriefly(id);
   }
 
-  private Progress work(String id) {
-    long endNanos = parts.clock().nanoTime() + SLICE.toNanos();
+  private Progress advanceBriefly(String id) {
+    long endNanos = parts.clock().nanoTime() + WORK_TIME_PER_REQUEST.toNanos();
     Row<MoveState> state = state(id);
     while (!state.value().progress().done() && parts.clock().nanoTime() - endNanos < 0) {
       var _ = step(state);
@@ -320,18 +321,18 @@ public final class Moves {
   /// no progress since the last call. An action stops as soon as a request takes over its move.
   /// This method also deletes the state of moves that finished more than `RETENTION` ago.
   public Map<String, Runnable> stalled() {
-    Set<Row<MoveState>> before = seen;
-    seen = Set.copyOf(records.all(MoveState.KIND, ""));
-    if (seen.stream().allMatch(state -> state.value().endedMillis().isPresent())) {
+    Set<Row<MoveState>> before = previousStates;
+    previousStates = Set.copyOf(records.all(MoveState.KIND, ""));
+    if (previousStates.stream().allMatch(state -> state.value().endedMillis().isPresent())) {
       DutyRun.idleUntilCatalogChanges();
     }
     Map<String, Runnable> steps = new HashMap<>();
-    for (Row<MoveState> state : seen) {
+    for (Row<MoveState> state : previousStates) {
       Optional<Long> ended = state.value().endedMillis();
       if (ended.isEmpty() && before.contains(state)) {
         steps.put(state.key(), () -> finish(state.key()));
       } else if (ended.isPresent()
-          && ended.get() + RETENTION.toMillis() < parts.clock().currentMillis()) {
+          && ended.get() + KEEP_FINISHED_STATE.toMillis() < parts.clock().currentMillis()) {
         records.change(MoveState.KIND.delete(state.key()));
       }
     }
@@ -339,9 +340,9 @@ public final class Moves {
   }
 
   private void finish(String id) {
-    boolean own = true;
-    while (own && !Thread.currentThread().isInterrupted()) {
-      own = step(state(id));
+    boolean tookLastStep = true;
+    while (tookLastStep && !Thread.currentThread().isInterrupted()) {
+      tookLastStep = step(state(id));
     }
   }
 
@@ -349,7 +350,7 @@ public final class Moves {
   /// ([Moved#next]) is a key instead of a move id. The remaining files are then merged into the
   /// destination.
   private Moved moveOne(Caller caller, MoveOperations.Move request) {
-    Matcher next = NEXT.matcher(request.after().orElse(""));
+    Matcher next = CONTINUATION_TOKEN.matcher(request.after().orElse(""));
     if (next.matches()) {
       return moved(advance(caller, next.group(1)), Long.parseLong(next.group(2)));
     }

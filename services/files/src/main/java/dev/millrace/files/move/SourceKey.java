@@ -28,7 +28,7 @@ import java.util.stream.Stream;
 /// @param history the key's versions and delete markers, newest first
 record SourceKey(Renamed rename, List<Listed> history) {
   /// Concurrent lookups share a round trip to the catalog.
-  private static final int AT_ONCE = 32;
+  private static final int CONCURRENT_LOOKUPS = 32;
 
   /// Streams the keys of a rename that come after `after`, reading one page at a time. A history
   /// that is too long to move is truncated to just over the limit.
@@ -60,35 +60,36 @@ record SourceKey(Renamed rename, List<Listed> history) {
   static List<Optional<Listed>> filesAtDestination(
       UncheckedVersionLookup versions, List<SourceKey> keys) {
     return keys.stream()
-        .gather(Gatherers.mapConcurrent(AT_ONCE, key -> key.occupant(versions)))
+        .gather(Gatherers.mapConcurrent(CONCURRENT_LOOKUPS, key -> key.occupant(versions)))
         .toList();
   }
 
   /// Returns the new names at which the histories of a deleted file and another file would be
   /// merged.
-  static List<KeyScope> joins(UncheckedVersionLookup versions, List<SourceKey> keys) {
+  static List<KeyScope> mergedHistoryNames(UncheckedVersionLookup versions, List<SourceKey> keys) {
     return keys.stream()
-        .gather(Gatherers.mapConcurrent(AT_ONCE, key -> key.join(versions)))
+        .gather(Gatherers.mapConcurrent(CONCURRENT_LOOKUPS, key -> key.mergedHistoryName(versions)))
         .flatMap(Optional::stream)
         .toList();
   }
 
   /// The keys that stay where they are because they or their destinations changed after the
   /// preview.
-  static Set<SourceKey> changed(UncheckedVersionLookup versions, Move move, List<SourceKey> keys) {
+  static Set<SourceKey> changedSincePreview(
+      UncheckedVersionLookup versions, Move move, List<SourceKey> keys) {
     if (move.cutoff().isEmpty()) {
       return Set.of();
     }
     return keys.stream()
         .gather(
             Gatherers.mapConcurrent(
-                AT_ONCE,
+                CONCURRENT_LOOKUPS,
                 key -> Optional.of(key).filter(it -> move.changed(versions, it.from(), it.to()))))
         .flatMap(Optional::stream)
         .collect(Collectors.toSet());
   }
 
-  private Optional<KeyScope> join(UncheckedVersionLookup versions) {
+  private Optional<KeyScope> mergedHistoryName(UncheckedVersionLookup versions) {
     return Optional.of(to())
         .filter(to -> !to.folder() && occupant(versions).isEmpty())
         .filter(to -> versions.list(to, true, Optional.empty()).anyMatch(it -> !it.deleteMarker()));

@@ -50,7 +50,7 @@ public final class DownloadCounter {
   /// Counts one download, durably. A failure is logged, and does not stop the download.
   public void count(ObjectInfo version) {
     try {
-      if (counted(version.bucket())) {
+      if (countsDownloads(version.bucket())) {
         String key = RetentionRecords.countKey(version.bucket(), version.key(), version.id());
         var _ = updates.run(key, () -> add(key, version));
       }
@@ -80,7 +80,7 @@ public final class DownloadCounter {
     return count;
   }
 
-  private boolean counted(BucketName bucket) {
+  private boolean countsDownloads(BucketName bucket) {
     if (bucket.system()) {
       return bucket.equals(BucketName.RESULTS);
     }

@@ -49,7 +49,7 @@ public final class Expiry {
   private static final int PAGE_KEYS = 200;
 
   /// The number of keys examined concurrently. The catalog commits their commands in one batch.
-  private static final int KEYS_AT_ONCE = 16;
+  private static final int CONCURRENT_KEYS = 16;
 
   private final Catalog catalog;
   private final Records records;
@@ -82,11 +82,15 @@ public final class Expiry {
     }
     long now = clock.currentMillis();
     var keys = new KeyExpiry(catalog, ids, periodMillis, now, inUse);
-    String later = RetentionRecords.duePrefix(now + 1);
+    String firstNotDuePrefix = RetentionRecords.duePrefix(now + 1);
     long destroyed =
-        lookAt(keys, DUE, key -> key.compareTo(later) < 0, key -> key.substring(later.length()));
+        examineIndexedKeys(
+            keys,
+            DUE,
+            key -> key.compareTo(firstNotDuePrefix) < 0,
+            key -> key.substring(firstNotDuePrefix.length()));
     records.all(SURVEYS, "").forEach(this::survey);
-    destroyed += lookAt(keys, CHANGED, _ -> true, key -> key);
+    destroyed += examineIndexedKeys(keys, CHANGED, _ -> true, key -> key);
     if (destroyed > 0) {
       LOG.info("event=versions-expired count={}", destroyed);
     }
@@ -115,7 +119,7 @@ public final class Expiry {
   ///
   /// @param due tests whether a record is due, in which case all earlier records are too
   /// @param name extracts `BUCKET/KEY` from a record's key
-  private long lookAt(
+  private long examineIndexedKeys(
       KeyExpiry keys, Kind<Mark> kind, Predicate<String> due, UnaryOperator<String> name) {
     long destroyed = 0;
     Optional<String> after = Optional.empty();
@@ -126,7 +130,7 @@ public final class Expiry {
           rows.stream()
               .gather(
                   Gatherers.mapConcurrent(
-                      KEYS_AT_ONCE,
+                      CONCURRENT_KEYS,
                       row -> keys.expireVersions(name.apply(row.key()), kind.delete(row))))
               .mapToLong(Long::longValue)
               .sum();

@@ -73,42 +73,42 @@ final class ExpiryExplanations {
     filter.tags().forEach(it -> parts.add("tag " + Text.printable(it.key() + "=" + it.value())));
     filter.largerThan().ifPresent(it -> parts.add("larger than " + ByteUnits.format(it)));
     filter.smallerThan().ifPresent(it -> parts.add("smaller than " + ByteUnits.format(it)));
-    boolean all = parts.size() == 1;
+    boolean coversAllFiles = parts.size() == 1;
     String scope =
         " (%s)"
             .formatted(
                 detailed
                     ? String.join(", ", parts)
-                    : "lifecycle rule" + (all ? "" : " for some files"));
+                    : "lifecycle rule" + (coversAllFiles ? "" : " for some files"));
     Optional<LifecycleLimit> current =
         rule.expiration()
             .flatMap(it ->
                 it.days()
                     .map(ExpiryExplanations::days)
                     .or(() -> it.dateMillis().map(at -> "until " + Instant.ofEpochMilli(at))))
-            .map(time -> new LifecycleLimit(false, all, time + scope));
+            .map(time -> new LifecycleLimit(false, coversAllFiles, time + scope));
     Optional<LifecycleLimit> old =
         rule.noncurrent()
             .map(it ->
                 days(it.days()) + it.keep().map(count -> ", except the newest " + count).orElse(""))
-            .map(time -> new LifecycleLimit(true, all, time + scope));
+            .map(time -> new LifecycleLimit(true, coversAllFiles, time + scope));
     return Stream.concat(current.stream(), old.stream());
   }
 
   private static String days(long count) {
-    return time(count * LifecycleRule.DAY_MILLIS);
+    return formatDuration(count * LifecycleRule.DAY_MILLIS);
   }
 
   private static String byRule(
       StoredKeepRule rule, boolean old, Optional<Long> end, long periodMillis) {
-    Optional<String> age = rule.oldVersionsMillis().map(ExpiryExplanations::time);
+    Optional<String> age = rule.oldVersionsMillis().map(ExpiryExplanations::formatDuration);
     if (end.isEmpty()) {
       return age.map(time ->
               "the current version doesn't expire; it is kept for %s after it is replaced or deleted"
                   .formatted(time))
           .orElse("its bucket keeps every version");
     }
-    String period = time(periodMillis);
+    String period = formatDuration(periodMillis);
     String byRequests =
         "kept for "
             + period
@@ -128,7 +128,7 @@ final class ExpiryExplanations {
   }
 
   /// Formats a duration in the largest unit that divides it exactly, such as `7 days`.
-  static String time(long millis) {
+  static String formatDuration(long millis) {
     Map.Entry<String, Long> unit =
         UNITS.stream().filter(it -> millis % it.getValue() == 0).findFirst().orElseThrow();
     long count = millis / unit.getValue();

@@ -35,9 +35,9 @@ public final class ExpiryForecast {
     long now = clock.currentMillis();
     List<String> lines = new ArrayList<>();
     for (Bucket bucket : CatalogQuery.ListBuckets.all(catalog::query).toList()) {
-      boolean ofJobs = KeepRules.OF_JOBS.contains(bucket.name());
+      boolean isJobBucket = KeepRules.JOB_BUCKETS.contains(bucket.name());
       Optional<StoredKeepRule> rule =
-          ofJobs
+          isJobBucket
               ? Optional.of(RetentionRecords.ofResults(bucket.id()))
               : records
                   .get(RetentionRecords.RULES, bucket.name().value())
@@ -50,8 +50,10 @@ public final class ExpiryForecast {
                   "bucket '%s': %s expires %s%s of its versions (%s)"
                       .formatted(
                           bucket.name(),
-                          ofJobs ? "compute.keep-results = " + period.toDays() : "its keep rule",
-                          count.whole() ? "" : "at least ",
+                          isJobBucket
+                              ? "compute.keep-results = " + period.toDays()
+                              : "its keep rule",
+                          count.countedAll() ? "" : "at least ",
                           count.due(),
                           ByteUnits.format(count.dueBytes()))));
     }

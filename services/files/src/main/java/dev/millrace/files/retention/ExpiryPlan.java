@@ -23,23 +23,27 @@ record ExpiryPlan(List<Listed> destroy, boolean hide, Optional<Long> nextMillis)
   /// Plans the expiry of one key. A delete marker is removed when no older version remains.
   ///
   /// @param history the key's entries, from the newest to the oldest
-  /// @param end returns when a version expires, or empty if it never does
-  static ExpiryPlan of(List<Entry> history, Function<Entry, Optional<Long>> end, long nowMillis) {
+  /// @param expiryOf returns when a version expires, or empty if it never does
+  static ExpiryPlan of(
+      List<Entry> history, Function<Entry, Optional<Long>> expiryOf, long nowMillis) {
     List<Listed> destroy = new ArrayList<>();
-    List<Long> later = new ArrayList<>();
+    List<Long> futureExpiries = new ArrayList<>();
     boolean olderStays = false;
     boolean hide = false;
     for (Entry entry : history.reversed()) {
       Listed listed = entry.listed();
-      Optional<Long> ends = listed.deleteMarker() ? Optional.empty() : end.apply(entry);
-      if (listed.deleteMarker() ? !olderStays : ends.filter(at -> at <= nowMillis).isPresent()) {
+      Optional<Long> expiresMillis =
+          listed.deleteMarker() ? Optional.empty() : expiryOf.apply(entry);
+      if (listed.deleteMarker()
+          ? !olderStays
+          : expiresMillis.filter(at -> at <= nowMillis).isPresent()) {
         destroy.add(listed);
         hide = olderStays && entry.replacedMillis().isEmpty();
       } else {
         olderStays = true;
-        ends.ifPresent(later::add);
+        expiresMillis.ifPresent(futureExpiries::add);
       }
     }
-    return new ExpiryPlan(destroy, hide, later.stream().min(Long::compare));
+    return new ExpiryPlan(destroy, hide, futureExpiries.stream().min(Long::compare));
   }
 }

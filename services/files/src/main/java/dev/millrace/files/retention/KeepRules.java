@@ -61,7 +61,7 @@ public final class KeepRules {
   private static final Duration MAX_TIME = Duration.ofDays(36_500);
 
   /// The system buckets that hold job data. Their versions expire by age.
-  static final Set<BucketName> OF_JOBS =
+  static final Set<BucketName> JOB_BUCKETS =
       Set.of(
           BucketName.RESULTS,
           BucketName.INPUTS,
@@ -107,14 +107,14 @@ public final class KeepRules {
   }
 
   public void addTo(Handlers handlers) {
-    handlers.add(RetentionOperations.WHY, this::why);
+    handlers.add(RetentionOperations.WHY, this::explainRetention);
     handlers.add(RetentionOperations.KEEP_VERSION, this::keep);
     handlers.add(RetentionOperations.GET_KEEP_RULE, (caller, it) -> show(caller, it.bucket()));
     handlers.add(RetentionOperations.SET_KEEP_RULE, this::set);
     handlers.addAction(RetentionOperations.DESTROY_OLD_VERSION, this::destroyOld);
   }
 
-  private Why why(Caller caller, OfVersion request) {
+  private Why explainRetention(Caller caller, OfVersion request) {
     BucketName bucket = request.bucket();
     rights.require(caller, Right.READ, bucket, request.key().value());
     var ref = new ObjectRef(bucket, request.key(), request.version());
@@ -122,7 +122,7 @@ public final class KeepRules {
     if (version instanceof DeleteMarker) {
       throw NotFoundErrors.deleted(ref, version.id());
     }
-    if (bucket.system() && !OF_JOBS.contains(bucket)) {
+    if (bucket.system() && !JOB_BUCKETS.contains(bucket)) {
       throw invalid(
           "bucket '%s': Millrace cleans up this system bucket automatically: choose one of your own files"
               .formatted(bucket));
@@ -147,23 +147,27 @@ public final class KeepRules {
             clock.currentMillis(),
             downloadCounter.period());
     VersionHistoryReader.Position position = VersionHistoryReader.positionOf(catalog, version);
-    RetentionForecast.Version it = forecast.version(position.listed());
+    RetentionForecast.Version forecastVersion = forecast.version(position.listed());
     RetentionForecast.Lifetime lifetime =
-        forecast.lifetime(key, it, position.successor().map(forecast::version), position.newer());
+        forecast.lifetime(
+            key, forecastVersion, position.successor().map(forecast::version), position.newer());
     boolean old = position.successor().isPresent();
-    boolean replaceable = isReplaceable(version);
+    boolean replaceable = isDestroyedOnOverwrite(version);
     StoredKeepRule rule = ruleOf(bucket);
     Count count = count(bucket, key, version.id());
     Optional<Long> byRule =
         rule.end(
-            it.storedMillis(),
+            forecastVersion.storedMillis(),
             position.successor().map(Listed::storedMillis),
             count.requests(),
             periodMillis);
     Optional<LifecycleDeletion> deletion =
         lifetime.lifecycle().map(by -> new LifecycleDeletion(by.id(), !old && !replaceable));
-    Optional<LifecycleRule> later =
-        forecast.covering(key, it).filter(by -> by.noncurrent().isPresent()).findFirst();
+    Optional<LifecycleRule> oldVersionsRule =
+        forecast
+            .covering(key, forecastVersion)
+            .filter(by -> by.noncurrent().isPresent())
+            .findFirst();
     String reason;
     if (deletion.isPresent()) {
       reason = ExpiryExplanations.of(deletion.get());
@@ -172,19 +176,20 @@ public final class KeepRules {
     } else if (bucket.system() && !bucket.equals(BucketName.RESULTS)) {
       reason =
           "the inputs, logs and pieces of jobs are kept for "
-              + ExpiryExplanations.time(periodMillis);
-    } else if (byRule.isEmpty() && later.isPresent() && !replaceable) {
+              + ExpiryExplanations.formatDuration(periodMillis);
+    } else if (byRule.isEmpty() && oldVersionsRule.isPresent() && !replaceable) {
       reason =
           "it has no expiry date yet, but "
-              + ExpiryExplanations.name(later.get().id())
+              + ExpiryExplanations.name(oldVersionsRule.get().id())
               + " deletes old versions";
-    } else if (!rule.endsSomething() && forecast.hasLifecycle() && !replaceable) {
+    } else if (!rule.expiresAnything() && forecast.hasLifecycle() && !replaceable) {
       reason = "none of its bucket's lifecycle rules expires it";
     } else {
       reason = ExpiryExplanations.of(rule, old, replaceable, byRule, periodMillis);
     }
     Optional<ObjectLock> lock =
-        Optional.of(forecast.lock(it)).filter(held -> held.holds(clock.earliestMillis(), false));
+        Optional.of(forecast.lock(forecastVersion))
+            .filter(held -> held.holds(clock.earliestMillis(), false));
     return new Why(
         lifetime.endMillis(),
         rule.byRequests() ? count.requests() : 0,
@@ -193,7 +198,7 @@ public final class KeepRules {
         lock);
   }
 
-  private boolean isReplaceable(ObjectVersion version) {
+  private boolean isDestroyedOnOverwrite(ObjectVersion version) {
     return version instanceof StoredVersion stored
         && stored.nullVersion()
         && catalog.query(new CatalogQuery.GetBucket(stored.bucket())).settings().replaces();
@@ -235,7 +240,7 @@ public final class KeepRules {
                   ObjectRef.of(version)
                       + " until "
                       + Instant.ofEpochMilli(request.untilMillis()))));
-      return why(caller, new OfVersion(bucket, key, Optional.of(version.id())));
+      return explainRetention(caller, new OfVersion(bucket, key, Optional.of(version.id())));
     });
   }
 
@@ -313,18 +318,19 @@ public final class KeepRules {
       Optional<Long> age =
           request.oldVersionsMillis().or(before::oldVersionsMillis).filter(it -> it > 0);
       boolean byRequests = request.byRequests().orElse(before.byRequests());
-      boolean same = age.equals(before.oldVersionsMillis()) && byRequests == before.byRequests();
+      boolean unchanged =
+          age.equals(before.oldVersionsMillis()) && byRequests == before.byRequests();
       StoredKeepRule rule =
-          same
+          unchanged
               ? before
               : StoredKeepRule.set(before.bucketId(), age, byRequests, clock.currentMillis());
-      if (!same && rule.endsSomething()) {
+      if (!unchanged && rule.expiresAnything()) {
         rights.requireDestroy(caller, bucket, "");
       }
       RuleEffect effect =
           RuleCount.of(catalog, bucket, rule, periodMillis, clock.currentMillis())
               .effect(view(caller, bucket, rule));
-      if (!same && !request.dryRun()) {
+      if (!unchanged && !request.dryRun()) {
         store(caller, bucket, stored, rule);
       }
       return effect;
@@ -335,7 +341,7 @@ public final class KeepRules {
       Caller caller, BucketName bucket, Optional<Row<StoredKeepRule>> stored, StoredKeepRule rule) {
     List<RecordChange> changes = new ArrayList<>();
     RecordChange change =
-        rule.endsSomething() ? RULES.put(bucket.value(), rule) : RULES.delete(bucket.value());
+        rule.expiresAnything() ? RULES.put(bucket.value(), rule) : RULES.delete(bucket.value());
     changes.add(change.expecting(stored.map(Row::revision).orElse(0L)));
     stored.map(RetentionRecords::retire).ifPresent(changes::add);
     changes.add(RetentionRecords.beginSurvey(bucket));
@@ -344,7 +350,7 @@ public final class KeepRules {
             .formatted(
                 bucket,
                 rule.byRequests() ? "by-requests" : "always",
-                rule.oldVersionsMillis().map(ExpiryExplanations::time).orElse("always"));
+                rule.oldVersionsMillis().map(ExpiryExplanations::formatDuration).orElse("always"));
     changes.add(audit.entry(caller, "set-keep-rule", subject));
     records.change(changes);
     downloadCounter.ruleChanged();

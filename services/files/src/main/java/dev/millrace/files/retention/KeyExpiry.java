@@ -46,9 +46,9 @@ final class KeyExpiry {
   private static final int WINDOW_ENTRIES = 5_000;
 
   /// How long to postpone a version that is due, but is locked or being read by a job: one hour.
-  private static final long IN_USE_MILLIS = 3_600_000L;
+  private static final long POSTPONE_MILLIS = 3_600_000L;
 
-  private static final int ORPHANS_AT_ONCE = 500;
+  private static final int MAX_COUNT_DELETIONS = 500;
 
   private final Catalog catalog;
   private final Records records;
@@ -121,7 +121,7 @@ final class KeyExpiry {
           .all(COUNTS, RetentionRecords.countPrefix(bucket, key))
           .forEach(row -> counts.put(row.key(), row));
       orphans.putAll(counts);
-      VersionHistoryReader.ofKey(catalog, bucket, key, this::note);
+      VersionHistoryReader.ofKey(catalog, bucket, key, this::addToHistory);
       List<RecordChange> changes = new ArrayList<>(List.of(done));
       Optional<Row<StoredKeepRule>> rule = records.get(RULES, bucket.value());
       if (rule.isPresent() && !RetentionRecords.applies(rule.get(), catalog)) {
@@ -136,17 +136,17 @@ final class KeyExpiry {
                         RetentionRecords.duePrefix(next) + RetentionRecords.name(bucket, key),
                         new Mark())));
       }
-      boolean counted = rule.filter(row -> row.value().byRequests()).isPresent();
+      boolean countsDownloads = rule.filter(row -> row.value().byRequests()).isPresent();
       counts.values().stream()
           .filter(row ->
               orphans.containsKey(row.key())
-                  || (!counted && row.value().keptUntilMillis().isEmpty()))
-          .limit(ORPHANS_AT_ONCE)
+                  || (!countsDownloads && row.value().keptUntilMillis().isEmpty()))
+          .limit(MAX_COUNT_DELETIONS)
           .forEach(row -> changes.add(COUNTS.delete(row)));
       records.change(changes);
     }
 
-    private boolean note(Entry entry) {
+    private boolean addToHistory(Entry entry) {
       if (entry.listed().current()) {
         current = Optional.of(entry.listed().version());
         history.clear();
@@ -164,7 +164,8 @@ final class KeyExpiry {
     private Optional<Long> expire(Row<StoredKeepRule> rule) {
       lockable = catalog.query(new CatalogQuery.GetBucket(bucket)).settings().objectLock();
       ExpiryPlan plan =
-          ExpiryPlan.of(List.copyOf(history), entry -> end(rule.value(), entry), nowMillis);
+          ExpiryPlan.of(
+              List.copyOf(history), entry -> expiryMillis(rule.value(), entry), nowMillis);
       for (Listed listed : plan.destroy()) {
         if (plan.hide() && current.equals(Optional.of(listed.version()))) {
           hide(rule, listed);
@@ -198,7 +199,7 @@ final class KeyExpiry {
       }
     }
 
-    private Optional<Long> end(StoredKeepRule rule, Entry entry) {
+    private Optional<Long> expiryMillis(StoredKeepRule rule, Entry entry) {
       Row<Count> row = counts.get(countKey(entry.listed()));
       Count count = row == null ? Count.NONE : row.value();
       return rule.end(
@@ -206,7 +207,7 @@ final class KeyExpiry {
           .map(count::effectiveExpiry)
           .map(at ->
               at <= nowMillis && (isInUse(entry.listed().version()) || isLocked(entry.listed()))
-                  ? nowMillis + IN_USE_MILLIS
+                  ? nowMillis + POSTPONE_MILLIS
                   : at);
     }
 

@@ -45,7 +45,7 @@ import java.util.stream.Gatherers;
 /// rate-limited.
 public final class LifecycleExpiry {
   /// The catalog commits this many deletes in one batch.
-  private static final int AT_ONCE = 64;
+  private static final int DELETES_PER_BATCH = 64;
 
   /// After a pass, a bucket is skipped for this multiple of the pass's duration, but not beyond the
   /// end of the day. For example, a one-second pass is followed by a 100-second rest.
@@ -120,7 +120,7 @@ public final class LifecycleExpiry {
     private final BucketName bucket;
     private final List<LifecycleRule> rules;
     private final long nowMillis = clock.currentMillis();
-    private final List<Runnable> waiting = new ArrayList<>();
+    private final List<Runnable> queuedChanges = new ArrayList<>();
     private Optional<Listed> current = Optional.empty();
     private final boolean dryRun;
     private long noncurrentSeen;
@@ -152,7 +152,7 @@ public final class LifecycleExpiry {
       for (String prefix : prefixes) {
         if (prefixes.stream()
             .noneMatch(other -> !other.equals(prefix) && prefix.startsWith(other))) {
-          VersionHistoryReader.visit(catalog, bucket, prefix, this::look);
+          VersionHistoryReader.visit(catalog, bucket, prefix, this::examine);
           endKey();
         }
       }
@@ -160,7 +160,7 @@ public final class LifecycleExpiry {
       flush();
     }
 
-    private boolean look(ExpiryPlan.Entry entry) {
+    private boolean examine(ExpiryPlan.Entry entry) {
       Listed listed = entry.listed();
       if (listed.current()) {
         endKey();
@@ -249,7 +249,7 @@ public final class LifecycleExpiry {
           new CatalogCommand.IfCurrent<>(
               bucket, listed.key(), current.map(Listed::version), delete);
       dueVersions += listed.deleteMarker() ? 0 : 1;
-      later(() -> catalog.execute(command));
+      enqueue(() -> catalog.execute(command));
     }
 
     private void abortUploads(LifecycleRule rule, long days) {
@@ -264,36 +264,37 @@ public final class LifecycleExpiry {
           after =
               Optional.of(new ListRequest.Cursor(upload.key().value(), Optional.of(upload.id())));
           if (due(upload.createdMillis(), days)) {
-            later(() -> uploads.abort(bucketId, upload.key(), upload.id()));
+            enqueue(() -> uploads.abort(bucketId, upload.key(), upload.id()));
           }
         }
       } while (!page.last());
     }
 
-    private void later(Runnable change) {
+    private void enqueue(Runnable change) {
       if (!dryRun) {
-        waiting.add(change);
+        queuedChanges.add(change);
       }
-      if (waiting.size() == AT_ONCE) {
+      if (queuedChanges.size() == DELETES_PER_BATCH) {
         flush();
       }
     }
 
     /// Executes the queued deletes, or aborts the pass if its rules are no longer in force.
     private void flush() {
-      if (!waiting.isEmpty()
+      if (!queuedChanges.isEmpty()
           && !(bucketExists()
               && records.get(StoredBucketRules.LIFECYCLES, row.key()).equals(Optional.of(row)))) {
         throw new MillraceException(
             ErrorCode.INPUT_CHANGED, "lifecycle: its rules have changed: read them again");
       }
       var _ =
-          waiting.stream()
+          queuedChanges.stream()
               .gather(
                   Gatherers.mapConcurrent(
-                      AT_ONCE, action -> Failures.tolerating(Failures.USER_ERRORS, action)))
+                      DELETES_PER_BATCH,
+                      action -> Failures.tolerating(Failures.USER_ERRORS, action)))
               .toList();
-      waiting.clear();
+      queuedChanges.clear();
     }
   }
 }

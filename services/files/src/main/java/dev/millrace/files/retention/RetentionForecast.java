@@ -89,12 +89,12 @@ public final class RetentionForecast {
     this.bucket = bucket;
     this.nowMillis = nowMillis;
     this.keepRule =
-        KeepRules.OF_JOBS.contains(bucket.name())
+        KeepRules.JOB_BUCKETS.contains(bucket.name())
             ? Optional.of(RetentionRecords.ofResults(bucket.id()))
             : records
                 .get(RetentionRecords.RULES, bucket.name().value())
                 .map(Row::value)
-                .filter(it -> it.bucketId() == bucket.id() && it.endsSomething());
+                .filter(it -> it.bucketId() == bucket.id() && it.expiresAnything());
     this.lifecycle = StoredBucketRules.lifecycle(records, bucket.name(), bucket.id());
     this.periodMillis = period.toMillis();
   }
@@ -141,10 +141,10 @@ public final class RetentionForecast {
   }
 
   /// Returns the expiry time of each version in an existing history.
-  Map<ObjectRef, Long> ends(ObjectKey key, List<Version> history) {
+  Map<ObjectRef, Long> expiryTimes(ObjectKey key, List<Version> history) {
     Map<ObjectRef, Long> ends = new HashMap<>();
     for (int i = 0; i < history.size(); i++) {
-      ends.put(history.get(i).ref().orElseThrow(), end(key, history, i));
+      ends.put(history.get(i).ref().orElseThrow(), expiryMillis(key, history, i));
     }
     return ends;
   }
@@ -152,23 +152,24 @@ public final class RetentionForecast {
   /// Reports what would be locked, and what would expire sooner, if versions were added to a key.
   ///
   /// @param added the new versions, newest first
-  public void ofWrite(ObjectKey key, List<Version> added, BiConsumer<Consequence, String> plan) {
+  public void ofWrite(
+      ObjectKey key, List<Version> added, BiConsumer<Consequence, String> consequences) {
     if (hasRules()) {
       List<Listed> present = records.versions().history(bucket.name(), key);
       compare(
           key,
-          ends(key, versions(present)),
+          expiryTimes(key, versions(present)),
           Stream.concat(added.stream(), survivors(present).stream()).toList(),
-          plan);
+          consequences);
     }
   }
 
   /// Reports a file that a rule would delete again as soon as it is restored from the trash,
   /// because it keeps its original date.
-  public void ofUndelete(ObjectKey key, BiConsumer<Consequence, String> plan) {
+  public void ofUndelete(ObjectKey key, BiConsumer<Consequence, String> consequences) {
     List<Listed> history = hasRules() ? records.versions().history(bucket.name(), key) : List.of();
-    if (history.size() > 1 && end(key, versions(history.subList(1, 2)), 0) <= nowMillis) {
-      plan.accept(Consequence.OVERDUE, bucket.name() + "/" + key);
+    if (history.size() > 1 && expiryMillis(key, versions(history.subList(1, 2)), 0) <= nowMillis) {
+      consequences.accept(Consequence.OVERDUE, bucket.name() + "/" + key);
     }
   }
 
@@ -182,12 +183,12 @@ public final class RetentionForecast {
       KeyHistory moved,
       ObjectKey key,
       List<Listed> present,
-      BiConsumer<Consequence, String> plan) {
+      BiConsumer<Consequence, String> consequences) {
     List<Version> after = new ArrayList<>(source.versions(moved.entries()));
     // People move a job result in order to keep it, so any expiry is worth reporting.
     Map<ObjectRef, Long> before =
-        source.bucket.name().system() ? new HashMap<>() : source.ends(moved.key(), after);
-    before.putAll(ends(key, versions(present)));
+        source.bucket.name().system() ? new HashMap<>() : source.expiryTimes(moved.key(), after);
+    before.putAll(expiryTimes(key, versions(present)));
     if (present.isEmpty() || present.getFirst().deleteMarker()) {
       after.addAll(versions(present));
     } else if (moved.newest().deleteMarker()) {
@@ -196,7 +197,7 @@ public final class RetentionForecast {
       after.add(Version.markerAt(nowMillis));
       after.addAll(survivors(present));
     }
-    compare(key, before, after, plan);
+    compare(key, before, after, consequences);
   }
 
   /// Returns the entries of a history that remain when a new version or delete marker is added.
@@ -211,27 +212,28 @@ public final class RetentionForecast {
       ObjectKey key,
       Map<ObjectRef, Long> before,
       List<Version> after,
-      BiConsumer<Consequence, String> plan) {
+      BiConsumer<Consequence, String> consequences) {
     String name = bucket.name() + "/" + key;
-    long[] sooner = new long[after.size()];
+    long[] advancedExpiries = new long[after.size()];
     for (int i = 0; i < after.size(); i++) {
-      long end = end(key, after, i);
+      long end = expiryMillis(key, after, i);
       long earlier = after.get(i).ref().map(before::get).orElse(NEVER);
-      sooner[i] = end < earlier || (end <= nowMillis && arrives(after.get(i))) ? end : NEVER;
+      advancedExpiries[i] =
+          end < earlier || (end <= nowMillis && isNewToBucket(after.get(i))) ? end : NEVER;
     }
-    report(name, sooner[0], Consequence.OVERDUE, Consequence.EXPIRES, plan);
+    report(name, advancedExpiries[0], Consequence.OVERDUE, Consequence.EXPIRES, consequences);
     report(
         name,
-        Arrays.stream(sooner).skip(1).min().orElse(NEVER),
+        Arrays.stream(advancedExpiries).skip(1).min().orElse(NEVER),
         Consequence.VERSIONS_OVERDUE,
         Consequence.VERSIONS_EXPIRE,
-        plan);
+        consequences);
     after.stream()
-        .filter(it -> !it.marker() && arrives(it))
+        .filter(it -> !it.marker() && isNewToBucket(it))
         .findAny()
         .flatMap(it -> lock(it).retention())
         .ifPresent(it ->
-            plan.accept(
+            consequences.accept(
                 Consequence.LOCKED,
                 "%s (%suntil %s in %s mode)"
                     .formatted(
@@ -246,11 +248,11 @@ public final class RetentionForecast {
       long end,
       Consequence overdue,
       Consequence later,
-      BiConsumer<Consequence, String> plan) {
+      BiConsumer<Consequence, String> consequences) {
     if (end <= nowMillis) {
-      plan.accept(overdue, name);
+      consequences.accept(overdue, name);
     } else if (end != NEVER) {
-      plan.accept(later, name + " (on " + date(end) + ")");
+      consequences.accept(later, name + " (on " + date(end) + ")");
     }
   }
 
@@ -258,7 +260,7 @@ public final class RetentionForecast {
     return LocalDate.ofInstant(Instant.ofEpochMilli(millis), ZoneOffset.UTC);
   }
 
-  private long end(ObjectKey key, List<Version> history, int index) {
+  private long expiryMillis(ObjectKey key, List<Version> history, int index) {
     Version version = history.get(index);
     Optional<Version> successor =
         index == 0 ? Optional.empty() : Optional.of(history.get(index - 1));
@@ -271,8 +273,8 @@ public final class RetentionForecast {
   /// a version, but doesn't stop a lifecycle rule from moving the current version to the trash.
   ///
   /// @param successor the next newer version or delete marker; absent for the current version
-  /// @param newer the number of newer versions and delete markers
-  Lifetime lifetime(ObjectKey key, Version version, Optional<Version> successor, long newer) {
+  /// @param newerCount the number of newer versions and delete markers
+  Lifetime lifetime(ObjectKey key, Version version, Optional<Version> successor, long newerCount) {
     long dayMillis = Duty.lifecycleDay().toMillis();
     ToLongFunction<LifecycleRule> due =
         rule ->
@@ -280,14 +282,14 @@ public final class RetentionForecast {
                 ? rule.expiresMillis(version.createdMillis(), dayMillis).orElse(NEVER)
                 : rule.removedMillis(
                         Math.max(successor.get().createdMillis(), version.createdMillis()),
-                        newer - 1,
+                        newerCount - 1,
                         dayMillis)
                     .orElse(NEVER);
     Optional<LifecycleRule> first = covering(key, version).min(Comparator.comparingLong(due));
     long dueMillis = first.map(due::applyAsLong).orElse(NEVER);
-    long byLifecycle = successor.isEmpty() ? dueMillis : unlocked(version, dueMillis);
+    long byLifecycle = successor.isEmpty() ? dueMillis : firstUnlockedMillis(version, dueMillis);
     long byKeepRule =
-        unlocked(
+        firstUnlockedMillis(
             version, keepRule.flatMap(rule -> keptUntil(rule, version, successor)).orElse(NEVER));
     long end = Math.min(byLifecycle, byKeepRule);
     return end == NEVER
@@ -327,7 +329,7 @@ public final class RetentionForecast {
   }
 
   /// Returns the first time at or after `millis` at which the version isn't locked.
-  private long unlocked(Version version, long millis) {
+  private long firstUnlockedMillis(Version version, long millis) {
     if (millis == NEVER || !bucket.settings().objectLock()) {
       return millis;
     }
@@ -339,14 +341,14 @@ public final class RetentionForecast {
 
   /// The lock that a version has, or will get when it arrives in the bucket.
   ObjectLock lock(Version version) {
-    return arrives(version)
+    return isNewToBucket(version)
         ? new ObjectLock(bucket.settings().defaultRetention().map(it -> it.from(nowMillis)), false)
         : version.details().get().lock();
   }
 
   /// Returns whether a version is new to this bucket, because it doesn't exist yet or is being
   /// moved from another bucket.
-  private boolean arrives(Version version) {
+  private boolean isNewToBucket(Version version) {
     return version.ref().filter(it -> it.bucket().equals(bucket.name())).isEmpty();
   }
 }

@@ -106,7 +106,7 @@ public final class RetentionMoves implements MoveParticipant {
         ? Optional.empty()
         : records
             .get(RetentionRecords.RULES, target.value())
-            .filter(row -> row.value().endsSomething() && RetentionRecords.applies(row, catalog))
+            .filter(row -> row.value().expiresAnything() && RetentionRecords.applies(row, catalog))
             .map(_ -> "The expiry rule of bucket " + target);
   }
 

@@ -17,18 +17,18 @@ import java.util.function.Predicate;
 /// counted versions has been passed.
 final class RuleCount implements Predicate<Entry> {
   /// The maximum number of versions to read.
-  private static final int COUNTED_VERSIONS = 500_000;
+  private static final int MAX_COUNTED_VERSIONS = 500_000;
 
   private final Records records;
   private final BucketName bucket;
   private final StoredKeepRule rule;
   private final long periodMillis;
-  private final long firstMillis;
-  private final boolean hasCounts;
-  private long seen;
+  private final long takesEffectMillis;
+  private final boolean hasRequestCounts;
+  private long versionsSeen;
   private long due;
   private long dueBytes;
-  private long later;
+  private long expiringLater;
 
   private RuleCount(
       Records records, BucketName bucket, StoredKeepRule rule, long periodMillis, long nowMillis) {
@@ -36,8 +36,8 @@ final class RuleCount implements Predicate<Entry> {
     this.bucket = bucket;
     this.rule = rule;
     this.periodMillis = periodMillis;
-    this.firstMillis = Math.max(rule.notBeforeMillis(), nowMillis);
-    this.hasCounts =
+    this.takesEffectMillis = Math.max(rule.notBeforeMillis(), nowMillis);
+    this.hasRequestCounts =
         !records
             .list(RetentionRecords.COUNTS, bucket + "/", Optional.empty(), 1)
             .entries()
@@ -47,7 +47,7 @@ final class RuleCount implements Predicate<Entry> {
   static RuleCount of(
       Catalog catalog, BucketName bucket, StoredKeepRule rule, long periodMillis, long nowMillis) {
     var count = new RuleCount(new Records(catalog), bucket, rule, periodMillis, nowMillis);
-    if (rule.endsSomething()) {
+    if (rule.expiresAnything()) {
       VersionHistoryReader.visit(catalog, bucket, "", count);
     }
     return count;
@@ -63,31 +63,31 @@ final class RuleCount implements Predicate<Entry> {
   }
 
   /// Whether all versions were counted.
-  boolean whole() {
-    return seen <= COUNTED_VERSIONS;
+  boolean countedAll() {
+    return versionsSeen <= MAX_COUNTED_VERSIONS;
   }
 
   RuleEffect effect(KeepRule view) {
-    return new RuleEffect(view, firstMillis, due, dueBytes, later, whole());
+    return new RuleEffect(view, takesEffectMillis, due, dueBytes, expiringLater, countedAll());
   }
 
   @Override
   public boolean test(Entry entry) {
     Listed listed = entry.listed();
     Optional<Long> end = listed.deleteMarker() ? Optional.empty() : end(entry, Count.NONE);
-    if (hasCounts && end.filter(at -> at <= firstMillis).isPresent()) {
+    if (hasRequestCounts && end.filter(at -> at <= takesEffectMillis).isPresent()) {
       String key = RetentionRecords.countKey(bucket, listed.key(), listed.version());
       end =
           end(entry, records.get(RetentionRecords.COUNTS, key).map(Row::value).orElse(Count.NONE));
     }
-    if (end.filter(at -> at <= firstMillis).isPresent()) {
+    if (end.filter(at -> at <= takesEffectMillis).isPresent()) {
       due++;
       dueBytes += listed.sizeBytes();
     } else if (end.isPresent()) {
-      later++;
+      expiringLater++;
     }
-    seen++;
-    return whole();
+    versionsSeen++;
+    return countedAll();
   }
 
   private Optional<Long> end(Entry entry, Count count) {

@@ -32,13 +32,13 @@ public final class StoredBucketRules {
   private final Catalog catalog;
   private final Records records;
   private final Audit audit;
-  private final ExpiringCache<BucketName, List<LifecycleRule>> recent;
+  private final ExpiringCache<BucketName, List<LifecycleRule>> lifecycleCache;
 
   public StoredBucketRules(Catalog catalog, Audit audit, Clock clock) {
     this.catalog = catalog;
     this.records = new Records(catalog);
     this.audit = audit;
-    this.recent = new ExpiringCache<>(clock);
+    this.lifecycleCache = new ExpiringCache<>(clock);
   }
 
   public static List<Kind<?>> kinds() {
@@ -61,7 +61,7 @@ public final class StoredBucketRules {
         .orElse(List.of());
   }
 
-  private long id(BucketName bucket) {
+  private long bucketId(BucketName bucket) {
     return catalog.query(new CatalogQuery.GetBucket(bucket)).id();
   }
 
@@ -74,28 +74,28 @@ public final class StoredBucketRules {
 
     @Override
     public List<LifecycleRule> lifecycle(BucketName bucket) {
-      return StoredBucketRules.lifecycle(records, bucket, id(bucket));
+      return StoredBucketRules.lifecycle(records, bucket, bucketId(bucket));
     }
 
     @Override
     public List<LifecycleRule> recentLifecycle(BucketName bucket) {
-      return recent.get(bucket, this::lifecycle);
+      return lifecycleCache.get(bucket, this::lifecycle);
     }
 
     @Override
     public void setLifecycle(BucketName bucket, List<LifecycleRule> rules) {
-      var value = new Lifecycle(id(bucket), rules);
+      var value = new Lifecycle(bucketId(bucket), rules);
       records.change(
           rules.isEmpty()
               ? LIFECYCLES.delete(bucket.value())
               : LIFECYCLES.put(bucket.value(), value),
           audit.entry(caller, "set-lifecycle", bucket + " rules=" + rules.size()));
-      recent.clear();
+      lifecycleCache.clear();
     }
 
     @Override
     public List<Tag> tags(BucketName bucket) {
-      long id = id(bucket);
+      long id = bucketId(bucket);
       return records
           .get(TAGS, bucket.value())
           .map(Row::value)
@@ -106,7 +106,7 @@ public final class StoredBucketRules {
 
     @Override
     public void setTags(BucketName bucket, List<Tag> tags) {
-      var value = new Tags(id(bucket), tags);
+      var value = new Tags(bucketId(bucket), tags);
       records.change(
           tags.isEmpty() ? TAGS.delete(bucket.value()) : TAGS.put(bucket.value(), value),
           audit.entry(caller, "tag-bucket", bucket.value()));

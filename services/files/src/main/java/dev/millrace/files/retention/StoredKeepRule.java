@@ -30,7 +30,7 @@ record StoredKeepRule(
     return new StoredKeepRule(bucketId, oldVersionsMillis, byRequests, nowMillis + notice);
   }
 
-  boolean endsSomething() {
+  boolean expiresAnything() {
     return byRequests || oldVersionsMillis.isPresent();
   }
 

@@ -70,7 +70,7 @@ record PartWriter(
     }
     WrappedKey key = open.sealed().dataKey(keys);
     ResumableMd5 md5 = open.sealed().resumeMd5(keys);
-    Written written = fill(open, key, md5, body);
+    Written written = writeChunks(open, key, md5, body);
     Precondition condition =
         body.endsFile() ? requireUnchanged(row, written) : new Precondition.None();
     try {
@@ -124,20 +124,20 @@ record PartWriter(
 
   /// Writes a part's chunks under the name and version id of the final file, so that they follow
   /// its bucket's storage policy and `catalog rebuild` can find the file.
-  private Written fill(OpenUpload open, WrappedKey key, ResumableMd5 md5, UploadBody body) {
+  private Written writeChunks(OpenUpload open, WrappedKey key, ResumableMd5 md5, UploadBody body) {
     Upload upload = open.upload();
-    boolean whole = open.parts() == 0 && body.endsFile();
+    boolean isOnlyPart = open.parts() == 0 && body.endsFile();
     VersionId version = VersionId.parse(upload.id());
     ContentWriter writer =
         content.write(
             new VersionWriteSpec(
-                upload.bucket(), upload.key(), version, key, open.parts(), whole, true, false),
+                upload.bucket(), upload.key(), version, key, open.parts(), isOnlyPart, true, false),
             md5);
     try {
       long startNanos = clock.nanoTime();
-      long takenBytes = body.writeTo(writer);
-      while (!isFull(takenBytes, startNanos) && body.next()) {
-        takenBytes += body.writeTo(writer);
+      long writtenBytes = body.writeTo(writer);
+      while (!isFull(writtenBytes, startNanos) && body.next()) {
+        writtenBytes += body.writeTo(writer);
       }
       return writer.finish(body.endsFile());
     } finally {
@@ -145,9 +145,9 @@ record PartWriter(
     }
   }
 
-  private boolean isFull(long takenBytes, long startNanos) {
-    return takenBytes >= PART_BYTES
-        || (takenBytes % Limits.CHUNK_BYTES == 0
+  private boolean isFull(long writtenBytes, long startNanos) {
+    return writtenBytes >= PART_BYTES
+        || (writtenBytes % Limits.CHUNK_BYTES == 0
             && clock.nanoTime() - startNanos >= PART_TIME.toNanos());
   }
 
@@ -188,7 +188,9 @@ record PartWriter(
         new Stored(
             after.lengthBytes(),
             last.md5().orElseThrow(),
-            open.parts() == 0 ? last.content() : joined(row, (Content.Chunked) last.content()),
+            open.parts() == 0
+                ? last.content()
+                : joinManifests(row, (Content.Chunked) last.content()),
             key,
             Map.of(),
             Optional.empty(),
@@ -208,7 +210,7 @@ record PartWriter(
     return after;
   }
 
-  private Content joined(Row<OpenUpload> row, Content.Chunked last) {
+  private Content joinManifests(Row<OpenUpload> row, Content.Chunked last) {
     Optional<Manifest> earlier =
         parts
             .manifest(row.key(), row.value().parts())

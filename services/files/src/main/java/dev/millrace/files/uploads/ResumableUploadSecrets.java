@@ -39,18 +39,18 @@ record ResumableUploadSecrets(int masterKeyNumber, String wrappedKey, long seale
 
   /// Returns the data key wrapped with the current master key, which may be newer than the record.
   WrappedKey dataKey(MasterKeys keys) {
-    return keys.rewrap(stored());
+    return keys.rewrap(storedDataKey());
   }
 
   ResumableMd5 resumeMd5(MasterKeys keys) {
     byte[] encrypted = Base64.getDecoder().decode(md5);
     int stateBytes = encrypted.length - TAG_BYTES;
-    new ChunkCipher(keys.unwrap(stored()), ChunkCipher.inlineId(sealedAs), stateBytes)
+    new ChunkCipher(keys.unwrap(storedDataKey()), ChunkCipher.inlineId(sealedAs), stateBytes)
         .decryptInPlace(encrypted);
     return ResumableMd5.resume(Arrays.copyOf(encrypted, stateBytes));
   }
 
-  private WrappedKey stored() {
+  private WrappedKey storedDataKey() {
     return new WrappedKey(masterKeyNumber, Bytes.copyOf(Base64.getDecoder().decode(wrappedKey)));
   }
 }

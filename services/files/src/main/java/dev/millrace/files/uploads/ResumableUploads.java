@@ -55,7 +55,7 @@ public final class ResumableUploads {
   private final Audit audit;
   private final StoredParts parts;
   private final PartWriter writer;
-  private final RunningAppends running = new RunningAppends();
+  private final RunningAppends runningAppends = new RunningAppends();
 
   public ResumableUploads(
       Catalog catalog,
@@ -96,11 +96,13 @@ public final class ResumableUploads {
             Limits.PAGE_ENTRIES);
     List<Upload> all = page.entries().stream().map(row -> row.value().upload()).toList();
     return new UploadPage(
-        all.stream().filter(it -> isLive(it) && mayWrite(caller, it.bucket(), it.key())).toList(),
+        all.stream()
+            .filter(it -> isUnexpired(it) && mayWrite(caller, it.bucket(), it.key()))
+            .toList(),
         page.last() ? Optional.empty() : Optional.of(all.getLast().id()));
   }
 
-  private boolean isLive(Upload upload) {
+  private boolean isUnexpired(Upload upload) {
     return clock.currentMillis() < upload.expiresMillis();
   }
 
@@ -174,8 +176,8 @@ public final class ResumableUploads {
           new OpenUpload(
               upload, request.modified().map(Instant::toString), 0, encrypted, request.cutoff());
       if (upload.finished()) {
-        var nothing = new UploadBody(InputStream.nullInputStream(), 0);
-        return writePart(new Row<>(key(upload.id()), 0, open), nothing);
+        var emptyBody = new UploadBody(InputStream.nullInputStream(), 0);
+        return writePart(new Row<>(key(upload.id()), 0, open), emptyBody);
       }
       records.change(OPEN.create(key(upload.id()), open));
       return upload;
@@ -183,7 +185,7 @@ public final class ResumableUploads {
 
     @Override
     public Upload status(String id) {
-      running.await(key(id));
+      runningAppends.await(key(id));
       return state(id, records.get(OPEN, key(id)));
     }
 
@@ -191,23 +193,23 @@ public final class ResumableUploads {
     public Upload append(
         String id, long offsetBytes, Optional<Long> bodyBytes, InputStream source) {
       Optional<Row<OpenUpload>> first = records.get(OPEN, key(id));
-      Upload before = at(offsetBytes, state(id, first));
+      Upload before = requireOffset(offsetBytes, state(id, first));
       long missingBytes = before.lengthBytes() - offsetBytes;
       if (bodyBytes.orElse(0L) > missingBytes) {
         throw UploadBody.tooLong();
       }
       UploadBody body = new UploadBody(source, missingBytes);
-      return running.run(
+      return runningAppends.run(
           key(id),
           () -> {
-            Upload now = body.next() ? writePart(first.orElseThrow(), body) : before;
+            Upload latest = body.next() ? writePart(first.orElseThrow(), body) : before;
             while (body.next()) {
               Optional<Row<OpenUpload>> row = records.get(OPEN, key(id));
-              at(now.offsetBytes(), state(id, row));
-              now = writePart(row.orElseThrow(), body);
+              requireOffset(latest.offsetBytes(), state(id, row));
+              latest = writePart(row.orElseThrow(), body);
             }
-            body.requireWhole();
-            return now;
+            body.requireNotInterrupted();
+            return latest;
           });
     }
 
@@ -249,13 +251,13 @@ public final class ResumableUploads {
       Upload upload =
           open.map(row -> row.value().upload())
               .or(() -> records.get(FINISHED, key(id)).map(Row::value))
-              .filter(ResumableUploads.this::isLive)
+              .filter(ResumableUploads.this::isUnexpired)
               .orElseThrow(ResumableUploads::unknown);
       requireRight(upload.bucket(), upload.key());
       return upload;
     }
 
-    private static Upload at(long offsetBytes, Upload upload) {
+    private static Upload requireOffset(long offsetBytes, Upload upload) {
       if (upload.offsetBytes() != offsetBytes) {
         throw new MillraceException(
             ErrorCode.INPUT_CHANGED,

@@ -15,7 +15,7 @@ final class UploadBody {
   private final InputStream source;
   private final byte[] block;
   private long missingBytes;
-  private int filled;
+  private int blockLength;
   private boolean ended;
   private @Nullable IOException failure;
 
@@ -38,12 +38,14 @@ final class UploadBody {
   /// @throws MillraceException `TOO_LARGE`, instead of returning the file's last block, if more
   ///   data follows it
   boolean next() {
-    filled = 0;
+    blockLength = 0;
     try {
-      while (!ended && missingBytes > 0 && filled < block.length) {
-        int count = source.read(block, filled, (int) Math.min(block.length - filled, missingBytes));
+      while (!ended && missingBytes > 0 && blockLength < block.length) {
+        int count =
+            source.read(
+                block, blockLength, (int) Math.min(block.length - blockLength, missingBytes));
         ended = count < 0;
-        filled += Math.max(count, 0);
+        blockLength += Math.max(count, 0);
         missingBytes -= Math.max(count, 0);
       }
       if (!ended && missingBytes == 0) {
@@ -56,13 +58,13 @@ final class UploadBody {
       ended = true;
       failure = e;
     }
-    return filled > 0;
+    return blockLength > 0;
   }
 
   /// Writes the block, and returns its length.
   int writeTo(ContentWriter writer) {
-    writer.write(block, 0, filled);
-    return filled;
+    writer.write(block, 0, blockLength);
+    return blockLength;
   }
 
   /// Whether the block is the end of the file.
@@ -71,7 +73,7 @@ final class UploadBody {
   }
 
   /// Throws INCOMPLETE_BODY when the stream failed before the end of the file.
-  void requireWhole() {
+  void requireNotInterrupted() {
     if (failure != null && !endsFile()) {
       throw new MillraceException(
           ErrorCode.INCOMPLETE_BODY,

@@ -23,7 +23,7 @@ import java.util.function.Function;
 /// Removes abandoned uploads. One thread must call [#step] regularly.
 public final class UploadExpiry {
   private static final Duration IDLE_TIMEOUT = Duration.ofDays(7);
-  private static final Duration RETENTION = Duration.ofDays(1);
+  private static final Duration FINISHED_RECORD_LIFETIME = Duration.ofDays(1);
 
   /// A grace period, so that a clock that is ahead by less than this removes nothing early.
   private static final Duration GRACE = Duration.ofDays(1);
@@ -47,7 +47,7 @@ public final class UploadExpiry {
 
   /// Returns the expiry time for the record of an upload that has just finished.
   static long ofFinished(Clock clock) {
-    return clock.currentMillis() + RETENTION.toMillis();
+    return clock.currentMillis() + FINISHED_RECORD_LIFETIME.toMillis();
   }
 
   /// Deletes expired records, and then all parts that have no record. Such parts are garbage,

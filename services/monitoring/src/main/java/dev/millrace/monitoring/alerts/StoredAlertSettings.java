@@ -71,27 +71,29 @@ public record StoredAlertSettings(Records records, MasterKeys keys) {
   /// editing `millrace.toml` always has an effect, while merely restarting or adding a master has
   /// none.
   public void copyFile(
-      String node, AlertDestinations file, Predicate<String> isMaster, Audit audit) {
+      String node, AlertDestinations fileSettings, Predicate<String> isMaster, Audit audit) {
     Records.retry(() -> {
       Row<Stored> row = load();
       List<FileCopy> copies = new ArrayList<>(row.value().files());
       Predicate<FileCopy> own = copy -> copy.node().equals(node);
-      Predicate<FileCopy> same = copy -> decrypt(copy.destinations()).equals(file);
-      if (file.isEmpty()
+      Predicate<FileCopy> same = copy -> decrypt(copy.destinations()).equals(fileSettings);
+      if (fileSettings.isEmpty()
           ? copies.stream().noneMatch(own)
           : copies.stream().anyMatch(own.and(same))) {
         return;
       }
-      boolean isNew = !file.isEmpty() && copies.stream().noneMatch(same);
+      boolean isNew = !fileSettings.isEmpty() && copies.stream().noneMatch(same);
       copies.removeIf(own.or(copy -> !isMaster.test(copy.node())));
-      if (!file.isEmpty()) {
-        copies.addFirst(new FileCopy(node, encrypt(file)));
+      if (!fileSettings.isEmpty()) {
+        copies.addFirst(new FileCopy(node, encrypt(fileSettings)));
       }
       store(
           row,
           new Stored(isNew ? Optional.empty() : row.value().saved(), copies),
           audit.entry(
-              Caller.HOME, "change-alert-settings", "millrace.toml of " + node + ": " + file));
+              Caller.HOME,
+              "change-alert-settings",
+              "millrace.toml of " + node + ": " + fileSettings));
     });
   }
 

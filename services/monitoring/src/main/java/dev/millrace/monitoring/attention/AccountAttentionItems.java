@@ -46,11 +46,15 @@ public record AccountAttentionItems(
 
   /// Returns all items, including those marked as seen.
   ///
-  /// @param marked the ids marked as seen, which show how many files of an upload link have been
+  /// @param seenIds the ids marked as seen, which show how many files of an upload link have been
   ///   seen
-  List<Item> of(Caller caller, Set<String> marked) {
+  List<Item> of(Caller caller, Set<String> seenIds) {
     return Stream.of(
-            rules(caller), jobs(caller), shares(caller), uploads(caller, marked), fullLinks(caller))
+            rules(caller),
+            jobs(caller),
+            shares(caller),
+            uploads(caller, seenIds),
+            fullUploadLinks(caller))
         .flatMap(items -> items)
         .toList();
   }
@@ -116,7 +120,7 @@ public record AccountAttentionItems(
         .filter(rule -> rule.state() == RuleOperations.RuleState.BLOCKED)
         .map(rule ->
             new Item(
-                "rule-" + rule.name() + "." + stop(rule),
+                "rule-" + rule.name() + "." + blockageNumber(rule),
                 Topic.STOPPED_RULE,
                 rule.name(),
                 rule.name(),
@@ -127,7 +131,7 @@ public record AccountAttentionItems(
 
   /// Returns the number that ends a blocked rule's item id. It changes when the problem changes, or
   /// when the rule has processed more files before being blocked again.
-  private static long stop(RuleStatus rule) {
+  private static long blockageNumber(RuleStatus rule) {
     return Integer.toUnsignedLong(
         (rule.problem() + " " + rule.done() + " " + rule.failed()).hashCode());
   }
@@ -169,15 +173,15 @@ public record AccountAttentionItems(
                 "from " + share.user()));
   }
 
-  private Stream<Item> uploads(Caller caller, Set<String> marked) {
+  private Stream<Item> uploads(Caller caller, Set<String> seenIds) {
     return links.usedUploadLinks(caller).stream()
         .filter(link -> mayRead(caller, link))
         .map(link -> {
           String stem = "upload-" + link.id();
           long files = link.uploads().orElseThrow().files();
-          long fresh =
+          long unseenFiles =
               files
-                  - marked.stream()
+                  - seenIds.stream()
                       .filter(id -> id.startsWith(stem + "."))
                       .mapToLong(id -> Long.parseLong(id.substring(stem.length() + 1)))
                       .filter(seen -> seen < files)
@@ -188,7 +192,7 @@ public record AccountAttentionItems(
               Topic.UPLOAD,
               link,
               Optional.empty(),
-              (fresh == 1 ? "1 file was" : fresh + " files were")
+              (unseenFiles == 1 ? "1 file was" : unseenFiles + " files were")
                   + " sent by your upload link"
                   + (link.senders().isEmpty()
                       ? ""
@@ -196,7 +200,7 @@ public record AccountAttentionItems(
         });
   }
 
-  private Stream<Item> fullLinks(Caller caller) {
+  private Stream<Item> fullUploadLinks(Caller caller) {
     return links
         .fullUploadLinks(caller)
         .map(full ->

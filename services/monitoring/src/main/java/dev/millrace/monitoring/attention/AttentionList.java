@@ -58,10 +58,10 @@ public record AttentionList(
     handlers.addAction(AttentionOperations.MARK_SEEN, this::mark);
     handlers.add(
         AttentionOperations.GET_FINDING,
-        (caller, it) -> findings.get(caller, it.job(), marked(caller)));
+        (caller, it) -> findings.get(caller, it.job(), personallySeenIds(caller)));
   }
 
-  private Set<String> marked(Caller caller) {
+  private Set<String> personallySeenIds(Caller caller) {
     return records
         .get(KIND, caller.id())
         .map(row -> Set.copyOf(row.value().ids()))
@@ -69,7 +69,7 @@ public record AttentionList(
   }
 
   private Items list(Caller caller) {
-    Set<String> marked = marked(caller);
+    Set<String> marked = personallySeenIds(caller);
     Items recordings = findings.list(caller, marked);
     return new Items(
         Stream.concat(
@@ -92,24 +92,24 @@ public record AttentionList(
             ? Optional.empty()
             : Optional.of(new Seen(caller.name(), clock.currentMillis()));
     Map<String, String> subjects = new LinkedHashMap<>();
-    Map<String, Item> others = new HashMap<>();
+    Map<String, Item> ownItemsByStem = new HashMap<>();
     own.of(caller, Set.of())
-        .forEach(item -> others.put(AccountAttentionItems.stem(item.id()), item));
-    boolean known = false;
+        .forEach(item -> ownItemsByStem.put(AccountAttentionItems.stem(item.id()), item));
+    boolean anyItemFound = false;
     for (String id : request.ids()) {
-      Item other = others.get(AccountAttentionItems.stem(id));
+      Item ownItem = ownItemsByStem.get(AccountAttentionItems.stem(id));
       Marked marked =
-          other != null
-              ? new Marked.Personal(AccountAttentionItems.subject(other))
+          ownItem != null
+              ? new Marked.Personal(AccountAttentionItems.subject(ownItem))
               : UnreviewedAnalyses.jobOf(id)
                   .map(job -> findings.mark(caller, job, seen))
                   .orElseGet(Marked.Unknown::new);
-      known |= !(marked instanceof Marked.Unknown);
+      anyItemFound |= !(marked instanceof Marked.Unknown);
       if (marked instanceof Marked.Personal(String subject)) {
         subjects.put(id, subject);
       }
     }
-    if (!known) {
+    if (!anyItemFound) {
       throw new MillraceException(
           ErrorCode.NO_SUCH_RECORD, "item: it has changed or no longer exists: reload the list");
     }

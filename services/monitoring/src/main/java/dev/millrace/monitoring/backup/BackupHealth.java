@@ -25,7 +25,7 @@ public final class BackupHealth {
 
   /// The age at which a backup counts as overdue if there is no schedule, or if its disk is one of
   /// several in rotation.
-  private static final Duration OLD_AFTER = Duration.ofDays(30);
+  private static final Duration OVERDUE_AFTER = Duration.ofDays(30);
 
   private final BackupRecords records;
   private final DiskRecords disks;
@@ -42,16 +42,16 @@ public final class BackupHealth {
   }
 
   private HealthOperations.LastBackup lastBackup() {
-    List<Long> all = new ArrayList<>();
-    List<Long> separate = new ArrayList<>();
-    boolean allShared = true;
+    List<Long> allEntries = new ArrayList<>();
+    List<Long> offStoreDiskMillis = new ArrayList<>();
+    boolean allOnStoreDisk = true;
     for (BackupRecords.StoredTarget target : records.targets()) {
       if (target.lastGoodMillis().isEmpty()) {
         continue;
       }
-      all.add(target.lastGoodMillis().get());
+      allEntries.add(target.lastGoodMillis().get());
       if (!target.address().startsWith("/")) {
-        separate.add(target.lastGoodMillis().get());
+        offStoreDiskMillis.add(target.lastGoodMillis().get());
       }
       List<StoredDisk> good =
           disks.of(target.address()).stream()
@@ -59,16 +59,17 @@ public final class BackupHealth {
               .toList();
       good.stream()
           .filter(it -> !it.onStoreDisk().orElse(true))
-          .forEach(it -> it.lastGoodMillis().ifPresent(separate::add));
-      allShared &= !good.isEmpty() && good.stream().allMatch(it -> it.onStoreDisk().orElse(false));
+          .forEach(it -> it.lastGoodMillis().ifPresent(offStoreDiskMillis::add));
+      allOnStoreDisk &=
+          !good.isEmpty() && good.stream().allMatch(it -> it.onStoreDisk().orElse(false));
     }
     return new HealthOperations.LastBackup(
-        all.stream().max(Long::compare),
-        separate.stream().max(Long::compare),
-        allShared && !all.isEmpty());
+        allEntries.stream().max(Long::compare),
+        offStoreDiskMillis.stream().max(Long::compare),
+        allOnStoreDisk && !allEntries.isEmpty());
   }
 
-  private Stream<Problem> ofSharedDisks() {
+  private Stream<Problem> sharedDiskProblems() {
     return records.targets().stream()
         .filter(it -> disks.onStoreDisk(it.address()))
         .map(it ->
@@ -82,19 +83,20 @@ public final class BackupHealth {
   public List<Problem> problems() {
     return records
         .restored()
-        .map(it -> List.of(ofPause(it)))
-        .orElseGet(() -> Stream.concat(ofTargets().values().stream(), ofSharedDisks()).toList());
+        .map(it -> List.of(restoreProblem(it)))
+        .orElseGet(
+            () -> Stream.concat(targetProblems().values().stream(), sharedDiskProblems()).toList());
   }
 
-  public Map<String, String> addTo(Map<String, String> others) {
-    Map<String, String> alerts = new TreeMap<>(others);
-    ofTargets()
+  public Map<String, String> addTo(Map<String, String> otherAlerts) {
+    Map<String, String> alerts = new TreeMap<>(otherAlerts);
+    targetProblems()
         .forEach((target, problem) ->
             alerts.put("backup/" + URLEncoder.encode(target, UTF_8), problem.what()));
     return alerts;
   }
 
-  private static Problem ofPause(BackupRecords.Restored restored) {
+  private static Problem restoreProblem(BackupRecords.Restored restored) {
     return restored.nextVolume().isPresent()
         ? new Problem(
             "some files in this restored cluster haven't been copied from the backup yet, and are reported as lost until they are: don't delete them",
@@ -106,7 +108,7 @@ public final class BackupHealth {
             true);
   }
 
-  private Map<String, Problem> ofTargets() {
+  private Map<String, Problem> targetProblems() {
     Optional<Duration> period = records.period();
     List<BackupRecords.StoredTarget> targets = records.targets();
     Map<String, Problem> problems = new TreeMap<>();
@@ -121,12 +123,12 @@ public final class BackupHealth {
     for (BackupRecords.StoredTarget target : targets) {
       Duration age = since(target.lastGoodMillis().orElse(target.addedMillis()));
       if (target.failure().isPresent()
-          || age.compareTo(period.map(it -> it.multipliedBy(2)).orElse(OLD_AFTER)) > 0) {
+          || age.compareTo(period.map(it -> it.multipliedBy(2)).orElse(OVERDUE_AFTER)) > 0) {
         String name = Text.printable(target.address());
         String what =
             target.lastGoodMillis().isEmpty()
                 ? "there is no good backup in " + name
-                : "the last good backup in " + name + " is " + words(age) + " old";
+                : "the last good backup in " + name + " is " + describeAge(age) + " old";
         problems.put(
             target.address(),
             new Problem(
@@ -134,9 +136,9 @@ public final class BackupHealth {
                 "fix the cause, and run 'millrace backup run'",
                 period.isEmpty()));
       }
-      List<StoredDisk> all = disks.of(target.address());
-      for (StoredDisk disk : all) {
-        ofDisk(disk, all.size() > 1, period.isPresent())
+      List<StoredDisk> allEntries = disks.of(target.address());
+      for (StoredDisk disk : allEntries) {
+        diskProblem(disk, allEntries.size() > 1, period.isPresent())
             .ifPresent(problem -> problems.put(target.address() + " " + disk.name(), problem));
       }
     }
@@ -145,9 +147,12 @@ public final class BackupHealth {
 
   /// Returns a disk's most serious problem. Only data loss makes the store unhealthy: whole
   /// snapshots are missing, or the newest one is damaged.
-  private Optional<Problem> ofDisk(StoredDisk disk, boolean several, boolean scheduled) {
-    String name = (several ? "disk '" + disk.name() + "' of " : "") + Text.printable(disk.target());
-    String plugIn = several ? "plug it in, and " : "";
+  private Optional<Problem> diskProblem(
+      StoredDisk disk, boolean targetHasSeveralDisks, boolean scheduled) {
+    String name =
+        (targetHasSeveralDisks ? "disk '" + disk.name() + "' of " : "")
+            + Text.printable(disk.target());
+    String plugIn = targetHasSeveralDisks ? "plug it in, and " : "";
     SnapshotIds snapshots = disk.snapshots();
     if (!snapshots.missing().isEmpty()) {
       return Optional.of(
@@ -157,15 +162,15 @@ public final class BackupHealth {
               plugIn + "run 'millrace backup verify' for repair instructions",
               false));
     }
-    Duration away = since(disk.lastGoodMillis().orElse(disk.addedMillis()));
-    if (several && away.compareTo(OLD_AFTER) > 0) {
+    Duration sinceLastBackup = since(disk.lastGoodMillis().orElse(disk.addedMillis()));
+    if (targetHasSeveralDisks && sinceLastBackup.compareTo(OVERDUE_AFTER) > 0) {
       return reminder(
-          name + " has had no good backup for " + words(away),
+          name + " has had no good backup for " + describeAge(sinceLastBackup),
           plugIn
               + "run 'millrace backup run'. If you no longer use it, remove it with 'millrace backup rm TARGET --disk NAME'");
     }
     if (!snapshots.damaged().isEmpty()) {
-      boolean newest =
+      boolean newestIsDamaged =
           snapshots
                   .damaged()
                   .getLast()
@@ -176,19 +181,23 @@ public final class BackupHealth {
               "%s has lost, or can't read, parts of %s of its snapshots"
                   .formatted(name, snapshots.damaged().size()),
               plugIn
-                  + (newest
+                  + (newestIsDamaged
                       ? "run 'millrace backup run', which copies what the store still has"
                       : "run 'millrace backup verify' to list the affected files"),
-              !newest));
+              !newestIsDamaged));
     }
     if (disk.earlierKey()) {
       return reminder(
           "the old recovery key can still decrypt " + name, plugIn + "run 'millrace backup run'");
     }
-    Duration unread = since(disk.readBack().doneMillis().orElse(disk.addedMillis()));
-    return scheduled && unread.compareTo(VerificationProgress.ROUND.multipliedBy(2)) > 0
+    Duration sinceLastVerification = since(disk.readBack().doneMillis().orElse(disk.addedMillis()));
+    return scheduled
+            && sinceLastVerification.compareTo(VerificationProgress.ROUND.multipliedBy(2)) > 0
         ? reminder(
-            "the data in " + name + " hasn't been fully verified for " + words(unread),
+            "the data in "
+                + name
+                + " hasn't been fully verified for "
+                + describeAge(sinceLastVerification),
             plugIn + "run 'millrace backup verify'")
         : Optional.empty();
   }
@@ -201,7 +210,7 @@ public final class BackupHealth {
     return Duration.ofMillis(Math.abs(clock.currentMillis() - millis));
   }
 
-  private static String words(Duration age) {
+  private static String describeAge(Duration age) {
     return age.toDays() > 1
         ? age.toDays() + " days"
         : age.toHours() > 1 ? age.toHours() + " hours" : age.toMinutes() + " min";

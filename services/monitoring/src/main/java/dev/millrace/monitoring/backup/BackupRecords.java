@@ -180,7 +180,7 @@ public final class BackupRecords {
       Optional<Long> unreadVolume) {}
 
   /// The key for the kinds of record that exist only once per store, such as the schedule.
-  public static final String ONLY = "store";
+  public static final String SINGLETON_KEY = "store";
 
   /// A target receives all data, so restoring an earlier catalog must not bring back a target that
   /// was removed.
@@ -241,7 +241,7 @@ public final class BackupRecords {
 
   public BackupSchedule schedule() {
     return records
-        .get(SCHEDULE, ONLY)
+        .get(SCHEDULE, SINGLETON_KEY)
         .map(Row::value)
         .orElse(new BackupSchedule(BackupInterval.OFF, Optional.of(SnapshotRetention.DEFAULT)));
   }

@@ -19,7 +19,7 @@ public record BackupWithErasedData(String target, Optional<Long> untilMillis) {
   public static List<BackupWithErasedData> of(Catalog catalog, long erasedMillis) {
     var records = new BackupRecords(catalog);
     Optional<Long> until =
-        records.period().map(period -> records.retention().endMillis(erasedMillis, period));
+        records.period().map(period -> records.retention().prunedByMillis(erasedMillis, period));
     List<StoredDisk> all =
         new Records(catalog).stream(DiskRecords.KIND, "").map(Row::value).toList();
     List<BackupWithErasedData> erasedData = new ArrayList<>();

@@ -60,7 +60,7 @@ public final class DiskRecords {
 
   /// Returns the names of a target's disks that may still hold files that have been erased from the
   /// store.
-  public List<String> unerased(String address) {
+  public List<String> disksWithPendingErasures(String address) {
     ErasedList erased = ErasedList.read(records.versions().catalog());
     return of(address).stream()
         .filter(disk -> disk.mayHoldErasedFiles(erased))
@@ -76,10 +76,11 @@ public final class DiskRecords {
   /// Returns a disk's record, or its initial record if it has none yet. Fails with `NO_SUCH_RECORD`
   /// if the target doesn't exist.
   public StoredDisk get(String address, String name) {
-    return among(of(address), targets.target(address), name);
+    return findOrInitial(of(address), targets.target(address), name);
   }
 
-  private StoredDisk among(List<StoredDisk> disks, BackupRecords.StoredTarget target, String name) {
+  private StoredDisk findOrInitial(
+      List<StoredDisk> disks, BackupRecords.StoredTarget target, String name) {
     return disks.stream()
         .filter(it -> it.name().equals(name))
         .findAny()
@@ -100,7 +101,7 @@ public final class DiskRecords {
   }
 
   /// Removes the record of one disk from a target that has several.
-  public void remove(String address, String name, RecordChange... also) {
+  public void remove(String address, String name, RecordChange... additionalChanges) {
     List<String> names =
         of(targets.target(address).address()).stream().map(StoredDisk::name).toList();
     if (!names.contains(name) || names.size() == 1) {
@@ -109,7 +110,7 @@ public final class DiskRecords {
           "backup target %s: '%s' is not one of several disks: see 'millrace backup status'"
               .formatted(Text.printable(address), Text.printable(name)));
     }
-    replace(address, name, _ -> Optional.empty(), also);
+    replace(address, name, _ -> Optional.empty(), additionalChanges);
   }
 
   /// Changes or deletes a disk's record. Every change also writes the target's record, so that
@@ -118,19 +119,19 @@ public final class DiskRecords {
       String address,
       String name,
       Function<StoredDisk, Optional<StoredDisk>> change,
-      RecordChange... also) {
+      RecordChange... additionalChanges) {
     Records.retry(() -> {
       records
           .get(BackupRecords.TARGETS, address)
           .ifPresent(row -> {
             List<StoredDisk> disks = new ArrayList<>(of(address));
-            StoredDisk before = among(disks, row.value(), name);
+            StoredDisk before = findOrInitial(disks, row.value(), name);
             Optional<StoredDisk> after = change.apply(before);
             disks.remove(before);
             after.ifPresent(disks::add);
-            List<RecordChange> changes = new ArrayList<>(List.of(also));
+            List<RecordChange> changes = new ArrayList<>(List.of(additionalChanges));
             changes.add(after.map(DiskRecords::put).orElseGet(() -> delete(before)));
-            changes.add(BackupRecords.TARGETS.replace(row, sum(row.value(), disks)));
+            changes.add(BackupRecords.TARGETS.replace(row, summarise(row.value(), disks)));
             records.change(changes);
           });
     });
@@ -138,7 +139,7 @@ public final class DiskRecords {
 
   /// Summarises the disks in the target's record. It uses the backup time closest to now instead of
   /// the latest, so that a clock that was once ahead has no lasting effect.
-  private BackupRecords.StoredTarget sum(
+  private BackupRecords.StoredTarget summarise(
       BackupRecords.StoredTarget target, List<StoredDisk> disks) {
     long now = clock.currentMillis();
     return target.withDisks(

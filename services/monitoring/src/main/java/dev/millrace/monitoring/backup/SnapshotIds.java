@@ -26,7 +26,7 @@ public record SnapshotIds(
   /// Each list keeps only this many of the newest ids, so that everything fits into one record.
   private static final int MAX_IDS = 2500;
 
-  public SnapshotIds unsettling(List<String> ids) {
+  public SnapshotIds withUnsettled(List<String> ids) {
     return new SnapshotIds(minus(expected, ids), plus(unsettled, ids), missing, damaged, held);
   }
 
@@ -45,7 +45,8 @@ public record SnapshotIds(
   /// @param listed the snapshots that appear in the disk's listing
   /// @param read the snapshots that were read
   /// @param foundDamaged the snapshots with missing parts
-  public SnapshotIds finding(List<String> listed, List<String> read, List<String> foundDamaged) {
+  public SnapshotIds afterInspection(
+      List<String> listed, List<String> read, List<String> foundDamaged) {
     return new SnapshotIds(
         plus(expected, read),
         minus(unsettled, read),
@@ -60,7 +61,7 @@ public record SnapshotIds(
         expected, unsettled, minus(expected, minus(expected, ids)), damaged, held);
   }
 
-  public SnapshotIds holding(List<String> ids) {
+  public SnapshotIds withHeld(List<String> ids) {
     return new SnapshotIds(expected, unsettled, missing, damaged, plus(held, ids));
   }
 

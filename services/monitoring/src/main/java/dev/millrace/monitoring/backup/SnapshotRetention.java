@@ -69,11 +69,12 @@ public record SnapshotRetention(Map<ChronoUnit, Integer> counts) {
   public Set<String> kept(List<SnapshotSummary> snapshots, Set<String> damaged) {
     Set<String> kept = new HashSet<>();
     snapshots.reversed().stream().limit(1).map(SnapshotSummary::id).forEach(kept::add);
-    List<SnapshotSummary> written =
+    List<SnapshotSummary> completeWhenWritten =
         snapshots.stream().filter(it -> it.missingChunks() == 0).toList();
-    List<SnapshotSummary> whole =
-        written.stream().filter(it -> !damaged.contains(it.id())).toList();
-    for (List<SnapshotSummary> candidates : List.of(snapshots, written, whole)) {
+    List<SnapshotSummary> stillComplete =
+        completeWhenWritten.stream().filter(it -> !damaged.contains(it.id())).toList();
+    for (List<SnapshotSummary> candidates :
+        List.of(snapshots, completeWhenWritten, stillComplete)) {
       counts.forEach(
           (unit, count) -> bestOfPeriods(candidates, unit, count).forEach(it -> kept.add(it.id())));
     }
@@ -111,7 +112,7 @@ public record SnapshotRetention(Map<ChronoUnit, Integer> counts) {
 
   /// Returns the latest time by which a snapshot taken at `millis` will be pruned, provided that a
   /// backup succeeds in every period from then on.
-  long endMillis(long millis, Duration period) {
+  long prunedByMillis(long millis, Duration period) {
     long end = millis + Duration.ofDays(1).toMillis();
     for (Map.Entry<ChronoUnit, Integer> rule : counts.entrySet()) {
       end =

@@ -54,7 +54,7 @@ public record StoredDisk(
     return edit(it -> it.readBack = next);
   }
 
-  public StoredDisk cleaned(long millis) {
+  public StoredDisk withCleanMillis(long millis) {
     return edit(it -> it.cleanMillis = millis);
   }
 

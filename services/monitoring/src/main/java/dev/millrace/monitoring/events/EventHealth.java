@@ -21,7 +21,8 @@ public record EventHealth(Catalog catalog) {
 
   public List<Problem> problems() {
     return targets().stream()
-        .flatMap(target -> Stream.concat(backlog(target).stream(), loss(target).stream()))
+        .flatMap(
+            target -> Stream.concat(backlogProblem(target).stream(), lossProblem(target).stream()))
         .toList();
   }
 
@@ -29,10 +30,10 @@ public record EventHealth(Catalog catalog) {
   public Map<String, String> alerts() {
     Map<String, String> alerts = new TreeMap<>();
     for (EventTarget target : targets()) {
-      backlog(target)
+      backlogProblem(target)
           .filter(it -> !it.reminder())
           .ifPresent(it -> alerts.put("events/" + target.name(), it.what()));
-      loss(target).ifPresent(it -> alerts.put("events-lost/" + target.name(), it.what()));
+      lossProblem(target).ifPresent(it -> alerts.put("events-lost/" + target.name(), it.what()));
     }
     return alerts;
   }
@@ -40,16 +41,20 @@ public record EventHealth(Catalog catalog) {
   /// Returns all targets, including removed ones that a bucket still refers to.
   List<EventTarget> targets() {
     var records = new Records(catalog);
-    Map<String, List<Subscription>> users =
+    Map<String, List<Subscription>> subscriptionsByTarget =
         records.stream(Subscription.KIND, "")
             .map(Row::value)
             .collect(Collectors.groupingBy(Subscription::target));
     Map<String, String> servers = new TreeMap<>();
-    users.keySet().forEach(name -> servers.put(name, ""));
+    subscriptionsByTarget.keySet().forEach(name -> servers.put(name, ""));
     records.stream(StoredTarget.KIND, "")
         .forEach(row -> servers.put(row.key(), row.value().server()));
     return servers.entrySet().stream()
-        .map(it -> describe(it.getKey(), it.getValue(), users.getOrDefault(it.getKey(), List.of())))
+        .map(it ->
+            describe(
+                it.getKey(),
+                it.getValue(),
+                subscriptionsByTarget.getOrDefault(it.getKey(), List.of())))
         .toList();
   }
 
@@ -77,7 +82,7 @@ public record EventHealth(Catalog catalog) {
             : subscriptions.stream().flatMap(it -> it.failure().stream()).findFirst());
   }
 
-  private static Optional<Problem> backlog(EventTarget target) {
+  private static Optional<Problem> backlogProblem(EventTarget target) {
     String what =
         "event target %s has a backlog of %s (each bucket keeps %s changes)"
             .formatted(target.name(), target.waiting(), FeedEntry.CAPACITY);
@@ -98,7 +103,7 @@ public record EventHealth(Catalog catalog) {
                 target.waiting() < FeedEntry.CAPACITY / 2));
   }
 
-  private static Optional<Problem> loss(EventTarget target) {
+  private static Optional<Problem> lossProblem(EventTarget target) {
     return target.lost() == 0
         ? Optional.empty()
         : Optional.of(

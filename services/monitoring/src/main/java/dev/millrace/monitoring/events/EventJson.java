@@ -30,7 +30,7 @@ final class EventJson {
   private EventJson() {}
 
   /// Writes an event as AWS does, with the two fields that MinIO puts beside `Records`.
-  static Bytes forWebhook(BucketName bucket, FeedEntry entry, String configuration) {
+  static Bytes forWebhook(BucketName bucket, FeedEntry entry, String configurationId) {
     String name = EventFilter.name(entry.type());
     String key = URLEncoder.encode(entry.key().value(), UTF_8).replace("%2F", "/");
     return json(
@@ -44,14 +44,14 @@ final class EventJson {
                 event(
                     entry,
                     name.substring("s3:".length()),
-                    s3(bucket, entry, Map.of("key", key), configuration)))));
+                    s3(bucket, entry, Map.of("key", key), configurationId)))));
   }
 
   /// Writes an event as MinIO does.
   ///
   /// @param stored the version that the change created, if it still exists
-  static Bytes asAtMinio(
-      BucketName bucket, FeedEntry entry, String configuration, Optional<Stored> stored) {
+  static Bytes inMinioFormat(
+      BucketName bucket, FeedEntry entry, String configurationId, Optional<Stored> stored) {
     String name = EventFilter.name(entry.type());
     Map<String, Object> object =
         new HashMap<>(Map.of("key", URLEncoder.encode(entry.key().value(), UTF_8)));
@@ -65,7 +65,7 @@ final class EventJson {
       object.put("userMetadata", metadata);
     });
     Map<String, Object> event =
-        new HashMap<>(event(entry, name, s3(bucket, entry, object, configuration)));
+        new HashMap<>(event(entry, name, s3(bucket, entry, object, configurationId)));
     event.putAll(
         Map.of(
             "eventVersion",
@@ -97,7 +97,7 @@ final class EventJson {
                     s3(bucket, entry, Map.of("key", entry.key().value()), "watch")))));
   }
 
-  static Bytes test(long nowMillis) {
+  static Bytes testEvent(long nowMillis) {
     return json(
         Map.of(
             "Service",
@@ -133,8 +133,11 @@ final class EventJson {
   }
 
   private static Map<String, Object> s3(
-      BucketName bucket, FeedEntry entry, Map<String, Object> known, String configuration) {
-    Map<String, Object> object = new LinkedHashMap<>(known);
+      BucketName bucket,
+      FeedEntry entry,
+      Map<String, Object> objectFields,
+      String configurationId) {
+    Map<String, Object> object = new LinkedHashMap<>(objectFields);
     if (!entry.type().deletes()) {
       object.put("size", entry.sizeBytes());
       object.put("eTag", entry.etag());
@@ -147,7 +150,7 @@ final class EventJson {
         "s3SchemaVersion",
         "1.0",
         "configurationId",
-        configuration,
+        configurationId,
         "bucket",
         Map.of(
             "name",

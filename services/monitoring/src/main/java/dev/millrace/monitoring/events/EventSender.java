@@ -61,12 +61,13 @@ public final class EventSender {
   public Registration start() {
     return Registration.of(
         duties.start(Duty.FEEDS, () -> Feed.expire(catalog, duties.clock().earliestMillis())),
-        duties.startEach(Duty.EVENTS, this::steps));
+        duties.startEach(Duty.EVENTS, this::tasksBySubscription));
   }
 
-  private Map<String, Runnable> steps() {
+  private Map<String, Runnable> tasksBySubscription() {
     Map<String, Runnable> steps =
-        subscriptions().collect(Collectors.toMap(key -> key, key -> () -> work(key)));
+        subscriptions()
+            .collect(Collectors.toMap(key -> key, key -> () -> drainAndPauseOnFailure(key)));
     if (steps.isEmpty()) {
       DutyRun.idleUntilCatalogChanges();
     }
@@ -82,7 +83,7 @@ public final class EventSender {
     return records.stream(Subscription.KIND, "").map(Row::key);
   }
 
-  private void work(String key) {
+  private void drainAndPauseOnFailure(String key) {
     if (drain(key) == Outcome.FAILED) {
       Waits.pause("events", RETRY_PAUSE);
     }
@@ -127,18 +128,18 @@ public final class EventSender {
   private Outcome send(Subscription subscription, Feed feed, Feed.Batch batch) {
     Row<Long> cursor = cursor(feed, subscription);
     for (FeedEntry entry : batch.entries()) {
-      Optional<BucketEvents.Notification> notification = subscription.selecting(entry);
+      Optional<BucketEvents.Notification> notification = subscription.firstMatching(entry);
       if (notification.isPresent() && entry.position() > cursor.value()) {
         Optional<String> failure = post(subscription, entry, notification.get());
         if (failure.isPresent()) {
-          note(subscription, failure);
+          recordDeliveryStatus(subscription, failure);
           return Outcome.FAILED;
         }
         records.change(Feed.advance(cursor, entry.position()));
         cursor = cursor(feed, subscription);
       }
     }
-    note(subscription, Optional.empty());
+    recordDeliveryStatus(subscription, Optional.empty());
     if (cursor.value() < batch.end()) {
       records.change(Feed.advance(cursor, batch.end()));
     }
@@ -156,8 +157,9 @@ public final class EventSender {
         .map(Row::value)
         .map(target ->
             target.post(
-                target.hasMinioForm(notification.arn())
-                    ? EventJson.asAtMinio(bucket, entry, notification.id(), stored(bucket, entry))
+                target.usesMinioFormat(notification.arn())
+                    ? EventJson.inMinioFormat(
+                        bucket, entry, notification.id(), stored(bucket, entry))
                     : EventJson.forWebhook(bucket, entry, notification.id()),
                 keys))
         .orElse(Optional.of(EventHealth.NO_TARGET));
@@ -175,10 +177,12 @@ public final class EventSender {
         .map(version -> ((StoredVersion) version).stored());
   }
 
-  private void note(Subscription subscription, Optional<String> failure) {
+  private void recordDeliveryStatus(Subscription subscription, Optional<String> failure) {
     if (!failure.equals(subscription.failure())) {
       Row<Subscription> row =
-          records.get(Subscription.KIND, subscription.key()).orElseThrow(EventSender::removed);
+          records
+              .get(Subscription.KIND, subscription.key())
+              .orElseThrow(EventSender::subscriptionRemovedError);
       records.change(Subscription.KIND.replace(row, row.value().with(row.value().lost(), failure)));
       LOG.info(
           "event=event-delivery-changed bucket={} target={} failure=\"{}\"",
@@ -194,10 +198,11 @@ public final class EventSender {
   }
 
   private static Row<Long> cursor(Feed feed, Subscription subscription) {
-    return feed.cursor(subscription.subscriber()).orElseThrow(EventSender::removed);
+    return feed.cursor(subscription.subscriber())
+        .orElseThrow(EventSender::subscriptionRemovedError);
   }
 
-  private static MillraceException removed() {
+  private static MillraceException subscriptionRemovedError() {
     return new MillraceException(
         ErrorCode.PRECONDITION_FAILED,
         "notification: it was removed in the meantime: nothing is left to do");

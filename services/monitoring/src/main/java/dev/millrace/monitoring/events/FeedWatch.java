@@ -18,16 +18,16 @@ import java.util.List;
 /// expires unless it is renewed, so it doesn't stay behind if the gateway is killed. Not
 /// thread-safe.
 final class FeedWatch implements BucketEvents.Watch {
-  private static final Duration PAUSE = Duration.ofMillis(200);
-  private static final Duration RENEWAL = Duration.ofMinutes(1);
-  private static final Duration LIFETIME = Duration.ofMinutes(30);
+  private static final Duration POLL_PAUSE = Duration.ofMillis(200);
+  private static final Duration CURSOR_RENEWAL_INTERVAL = Duration.ofMinutes(1);
+  private static final Duration CURSOR_LIFETIME = Duration.ofMinutes(30);
 
   private final Feed feed;
   private final Bucket bucket;
   private final EventFilter filter;
   private final String subscriber;
   private final Clock clock;
-  private final Runnable closed;
+  private final Runnable onClose;
   private long position;
   private long renewedNanos;
 
@@ -37,13 +37,13 @@ final class FeedWatch implements BucketEvents.Watch {
       EventFilter filter,
       String subscriber,
       Clock clock,
-      Runnable closed) {
+      Runnable onClose) {
     this.feed = new Feed(catalog, bucket.name());
     this.bucket = bucket;
     this.filter = filter;
     this.subscriber = subscriber;
     this.clock = clock;
-    this.closed = closed;
+    this.onClose = onClose;
     this.position = feed.head();
     renew();
   }
@@ -56,7 +56,7 @@ final class FeedWatch implements BucketEvents.Watch {
           bucket.name(), "it was deleted and made again, so watch the new one");
     }
     if (batch.end() == position) {
-      Waits.pause("watch", PAUSE);
+      Waits.pause("watch", POLL_PAUSE);
     }
     position = batch.end();
     return batch.entries().stream()
@@ -67,7 +67,7 @@ final class FeedWatch implements BucketEvents.Watch {
   }
 
   private Feed.Batch read() {
-    if (clock.nanoTime() - renewedNanos > RENEWAL.toNanos()) {
+    if (clock.nanoTime() - renewedNanos > CURSOR_RENEWAL_INTERVAL.toNanos()) {
       renew();
     }
     Feed.Batch batch = feed.read(position, Limits.PAGE_ENTRIES);
@@ -80,13 +80,13 @@ final class FeedWatch implements BucketEvents.Watch {
   }
 
   private void renew() {
-    feed.subscribeUntil(subscriber, position, clock.currentMillis() + LIFETIME.toMillis());
+    feed.subscribeUntil(subscriber, position, clock.currentMillis() + CURSOR_LIFETIME.toMillis());
     renewedNanos = clock.nanoTime();
   }
 
   @Override
   public void close() {
-    closed.run();
+    onClose.run();
     try {
       feed.unsubscribe(subscriber);
     } catch (MillraceException _) {

@@ -67,11 +67,11 @@ public final class StoredBucketEvents implements BucketEvents {
         notifications.stream().collect(Collectors.groupingBy(it -> requireTarget(it.arn())));
     Bucket bucket = find(name);
     var feed = new Feed(catalog, name);
-    long others =
+    long otherSubscriptionCount =
         records.stream(Subscription.KIND, "")
             .filter(row -> row.value().bucketId() != bucket.id())
             .count();
-    if (!byTarget.isEmpty() && others + byTarget.size() > MAX_SUBSCRIPTIONS) {
+    if (!byTarget.isEmpty() && otherSubscriptionCount + byTarget.size() > MAX_SUBSCRIPTIONS) {
       throw MillraceException.invalid(
           "notifications: the store can have %s pairs of bucket and target: remove some"
               .formatted(MAX_SUBSCRIPTIONS));
@@ -87,8 +87,10 @@ public final class StoredBucketEvents implements BucketEvents {
                   changes.add(feed.cancellation(row.value().subscriber()));
                 }
               }
-              byTarget.forEach((target, own) -> {
-                var next = new Subscription(name, bucket.id(), target, own, 0, Optional.empty());
+              byTarget.forEach((target, targetNotifications) -> {
+                var next =
+                    new Subscription(
+                        name, bucket.id(), target, targetNotifications, 0, Optional.empty());
                 changes.add(store(next));
                 changes.addAll(feed.subscription(next.subscriber()));
               });

@@ -35,10 +35,10 @@ record StoredTarget(
   static final Kind<StoredTarget> KIND =
       new Kind<>("event-target", StoredTarget.class, Kind.Access.GRANTS)
           .since(FeatureFormat.INDEXES);
-  static final String NAME = "\\w[\\w.-]{0,63}";
+  static final String NAME_REGEX = "\\w[\\w.-]{0,63}";
 
   private static final Pattern ARN =
-      Pattern.compile("arn:\\w{1,16}:(?:sqs|sns|lambda):[\\w-]{0,32}:(" + NAME + "):webhook");
+      Pattern.compile("arn:\\w{1,16}:(?:sqs|sns|lambda):[\\w-]{0,32}:(" + NAME_REGEX + "):webhook");
 
   static String arn(String name) {
     return "arn:minio:sqs::" + name + ":webhook";
@@ -50,7 +50,7 @@ record StoredTarget(
     return parts.matches() ? parts.group(1) : "";
   }
 
-  boolean hasMinioForm(String arn) {
+  boolean usesMinioFormat(String arn) {
     return formByArn.orElse(false) && arn.startsWith("arn:minio:");
   }
 

@@ -36,7 +36,7 @@ record Subscription(
   }
 
   /// Returns the first notification whose filter matches a change.
-  Optional<BucketEvents.Notification> selecting(FeedEntry entry) {
+  Optional<BucketEvents.Notification> firstMatching(FeedEntry entry) {
     return notifications.stream()
         .filter(it -> entry.bucketId() == bucketId && it.filter().selects(entry))
         .findFirst();

@@ -35,7 +35,7 @@ import java.util.stream.Stream;
 /// lost. Thread-safe.
 public final class TargetAdmin {
   private static final int MAX_TARGETS = 100;
-  private static final int SECRET_CHARACTERS = 4096;
+  private static final int MAX_SECRET_CHARACTERS = 4096;
 
   private final Catalog catalog;
   private final Records records;
@@ -67,18 +67,18 @@ public final class TargetAdmin {
 
   private EventTarget set(Caller caller, SetEventTarget request) {
     String name = request.name();
-    if (!name.matches(StoredTarget.NAME)) {
+    if (!name.matches(StoredTarget.NAME_REGEX)) {
       throw MillraceException.invalid(
           "event target: not a valid name: use up to 64 letters, digits, '.', '_' and '-'");
     }
     URI url = WebhookClient.parse(request.url()).orElse(null);
-    if (url == null || request.url().length() > SECRET_CHARACTERS) {
+    if (url == null || request.url().length() > MAX_SECRET_CHARACTERS) {
       throw invalid(
           name,
           "its address must be a URL without a user name: use a value such as https://example.org/hook, and percent-encode spaces and characters such as |");
     }
     if (!request.token().stream()
-        .allMatch(it -> it.matches("[ -~]{1," + SECRET_CHARACTERS + "}"))) {
+        .allMatch(it -> it.matches("[ -~]{1," + MAX_SECRET_CHARACTERS + "}"))) {
       throw invalid(name, "its token is not one line of ASCII: check it");
     }
     if (records.stream(StoredTarget.KIND, "").filter(row -> !row.key().equals(name)).count()
@@ -111,7 +111,7 @@ public final class TargetAdmin {
             .get(StoredTarget.KIND, name)
             .orElseThrow(() -> missing(name))
             .value()
-            .post(EventJson.test(clock.currentMillis()), keys);
+            .post(EventJson.testEvent(clock.currentMillis()), keys);
     if (failure.isPresent()) {
       throw failure(
           ErrorCode.CONFIGURATION, name, failure.get() + ": check the receiver and its address");
@@ -131,10 +131,10 @@ public final class TargetAdmin {
   private void forgetLoss(Row<Subscription> row) {
     Subscription subscription = row.value();
     var feed = new Feed(catalog, subscription.bucket());
-    long dropped = feed.head() - FeedEntry.CAPACITY;
+    long lastDroppedPosition = feed.head() - FeedEntry.CAPACITY;
     feed.cursor(subscription.subscriber())
-        .filter(cursor -> cursor.value() < dropped)
-        .ifPresent(cursor -> records.change(Feed.advance(cursor, dropped)));
+        .filter(cursor -> cursor.value() < lastDroppedPosition)
+        .ifPresent(cursor -> records.change(Feed.advance(cursor, lastDroppedPosition)));
     records.change(Subscription.KIND.replace(row, subscription.with(0, subscription.failure())));
   }
 

@@ -80,21 +80,21 @@ public record WatcherHealth(Records records, Clock clock) {
   /// Returns the current alerts by key. They contain no file or folder names, because they are sent
   /// to external services.
   ///
-  /// @param told the alerts that have already been sent. If there are more than `MAX_ALERTS`, these
-  ///   are kept first, so that none falsely appears resolved
-  public Map<String, String> alerts(Map<String, String> told) {
+  /// @param alreadySent the alerts that have already been sent. If there are more than
+  ///   `MAX_ALERTS`, these are kept first, so that none falsely appears resolved
+  public Map<String, String> alerts(Map<String, String> alreadySent) {
     try {
-      return currentAlerts(told);
+      return currentAlerts(alreadySent);
     } catch (MillraceException e) {
       // The other alerts must still be sent while the catalog doesn't respond.
       DutyRun.failed(e);
-      Map<String, String> unchanged = new TreeMap<>(told);
+      Map<String, String> unchanged = new TreeMap<>(alreadySent);
       unchanged.keySet().removeIf(key -> !key.startsWith(ALERT_PREFIX));
       return unchanged;
     }
   }
 
-  private Map<String, String> currentAlerts(Map<String, String> told) {
+  private Map<String, String> currentAlerts(Map<String, String> alreadySent) {
     Map<String, String> all = new TreeMap<>();
     for (Assessment assessment : assess("")) {
       StoredWatcher watcher = assessment.watcher();
@@ -102,14 +102,14 @@ public record WatcherHealth(Records records, Clock clock) {
         all.put(key(watcher, finding.state()), name(watcher) + " " + finding.what());
         // When the token expires, keep the earlier warning, so that it isn't reported as resolved.
         String warning = key(watcher, WatcherState.TOKEN_EXPIRING);
-        if (finding.state() == WatcherState.TOKEN_EXPIRED && told.containsKey(warning)) {
-          all.put(warning, told.get(warning));
+        if (finding.state() == WatcherState.TOKEN_EXPIRED && alreadySent.containsKey(warning)) {
+          all.put(warning, alreadySent.get(warning));
         }
       }
     }
     Map<String, String> alerts = new TreeMap<>();
     all.entrySet().stream()
-        .sorted(Comparator.comparing(it -> !told.containsKey(it.getKey())))
+        .sorted(Comparator.comparing(it -> !alreadySent.containsKey(it.getKey())))
         .limit(MAX_ALERTS)
         .forEach(it -> alerts.put(it.getKey(), it.getValue()));
     if (all.size() > MAX_ALERTS) {
@@ -138,22 +138,23 @@ public record WatcherHealth(Records records, Clock clock) {
     long now = clock.currentMillis();
     List<Assessment> assessments = new ArrayList<>();
     for (StoredWatcher watcher : watchers) {
-      Set<String> valid =
+      Set<String> validCredentialIds =
           validByAccount.computeIfAbsent(
               watcher.account(), account -> CredentialStatus.validIds(records, account, now));
-      assessments.add(new Assessment(watcher, findings(watcher, valid, now)));
+      assessments.add(new Assessment(watcher, findings(watcher, validCredentialIds, now)));
     }
     return assessments;
   }
 
-  private static List<Finding> findings(StoredWatcher watcher, Set<String> valid, long now) {
+  private static List<Finding> findings(
+      StoredWatcher watcher, Set<String> validCredentialIds, long now) {
     // Someone who tries the command with an ordinary login and stops it has no use for a warning
     // when that login expires.
     Optional<Lifetime> credential =
         watcher.credential().filter(it -> !(it.session() && watcher.exited()));
     String renew = "log in on that PC with a new token";
     List<Finding> findings = new ArrayList<>();
-    if (credential.filter(it -> !valid.contains(it.id())).isPresent()) {
+    if (credential.filter(it -> !validCredentialIds.contains(it.id())).isPresent()) {
       findings.add(
           new Finding(
               WatcherState.TOKEN_EXPIRED,

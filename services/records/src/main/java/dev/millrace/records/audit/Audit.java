@@ -39,7 +39,7 @@ public final class Audit implements AutoCloseable {
 
   /// How many entries are buffered while the catalog is unavailable. Further entries are only
   /// counted as lost.
-  private static final int WAITING_ENTRIES = 50_000;
+  private static final int MAX_BUFFERED_ENTRIES = 50_000;
 
   /// The number of characters at which a batch is full, so that it fits into one catalog record. A
   /// character takes at most six bytes in JSON.
@@ -48,11 +48,11 @@ public final class Audit implements AutoCloseable {
   /// An entry's overhead for field names, time and count, in units of six-byte characters.
   private static final int ENTRY_CHARS = 32;
 
-  private static final int COMMAND_BATCHES = 16;
+  private static final int BATCHES_PER_COMMAND = 16;
 
   /// How many denials are logged per user and hour; the rest are only counted. Denied requests cost
   /// their sender nothing, and need no account.
-  private static final int HOURLY_REFUSALS = 1_000;
+  private static final int MAX_HOURLY_REFUSALS = 1_000;
 
   /// Entries from about the same time, oldest first. The batches' keys sort newest first.
   record Batch(List<AuditEntry> entries) {}
@@ -118,12 +118,12 @@ public final class Audit implements AutoCloseable {
   }
 
   public void record(Caller caller, Event event) {
-    add(now(caller, event));
+    add(newEntry(caller, event));
   }
 
   /// Records an event, unless the same caller has already caused it in the current hour.
   public synchronized void recordHourly(Caller caller, Event event) {
-    RepeatedAction repeatedAction = now(caller, event);
+    RepeatedAction repeatedAction = newEntry(caller, event);
     long hour = TimeUnit.MILLISECONDS.toHours(repeatedAction.firstMillis);
     if (!recordedHours.get(repeatedAction.action).equals(Optional.of(hour))) {
       recordedHours.put(repeatedAction.action, hour);
@@ -134,33 +134,33 @@ public final class Audit implements AutoCloseable {
   /// Records that a caller was denied access.
   ///
   /// @param attempt the attempted action, such as `read`
-  /// @param place `BUCKET/KEY`
-  public synchronized void refused(Caller caller, String attempt, String place) {
+  /// @param path `BUCKET/KEY`
+  public synchronized void refused(Caller caller, String attempt, String path) {
     long hour = TimeUnit.MILLISECONDS.toHours(clock.currentMillis());
     if (hour != refusalsHour) {
       refusalsHour = hour;
       refusals.clear();
     }
-    if (refusals.merge(caller.name(), 1, Integer::sum) <= HOURLY_REFUSALS) {
-      record(caller, "refused-" + attempt, place);
+    if (refusals.merge(caller.name(), 1, Integer::sum) <= MAX_HOURLY_REFUSALS) {
+      record(caller, "refused-" + attempt, path);
     } else {
-      record(caller.from(""), "refused-more", "more than " + HOURLY_REFUSALS + " in this hour");
+      record(caller.from(""), "refused-more", "more than " + MAX_HOURLY_REFUSALS + " in this hour");
     }
   }
 
   /// Returns an entry as a record change, to be committed together with the change that it reports.
   public RecordChange entry(Caller caller, String action, String subject) {
-    return batch(List.of(now(caller, Event.of(action, subject))));
+    return batch(List.of(newEntry(caller, Event.of(action, subject))));
   }
 
-  private RepeatedAction now(Caller caller, Event event) {
+  private RepeatedAction newEntry(Caller caller, Event event) {
     return new RepeatedAction(
         new Action(caller.name(), caller.address(), event), clock.currentMillis(), 1);
   }
 
   private synchronized void add(RepeatedAction repeatedAction) {
     Action action =
-        (waiting.size() < WAITING_ENTRIES || waiting.containsKey(repeatedAction.action))
+        (waiting.size() < MAX_BUFFERED_ENTRIES || waiting.containsKey(repeatedAction.action))
             ? repeatedAction.action
             : new Action("", "", Event.of("entries-lost", "the catalog did not take them"));
     waiting.merge(
@@ -204,7 +204,7 @@ public final class Audit implements AutoCloseable {
   private void write(Deque<RepeatedAction> entries) {
     List<RepeatedAction> taken = new ArrayList<>();
     List<RecordChange> batches = new ArrayList<>();
-    while (!entries.isEmpty() && batches.size() < COMMAND_BATCHES) {
+    while (!entries.isEmpty() && batches.size() < BATCHES_PER_COMMAND) {
       int first = taken.size();
       for (int chars = 0; chars < BATCH_CHARS && !entries.isEmpty(); ) {
         RepeatedAction next = entries.remove();

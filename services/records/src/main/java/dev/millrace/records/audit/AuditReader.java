@@ -19,7 +19,7 @@ import java.util.Optional;
 public final class AuditReader {
 
   /// The maximum number of pages that one request reads, which bounds a search for a rare user.
-  private static final int STEPS = 40;
+  private static final int MAX_PAGES_PER_REQUEST = 40;
 
   private final Records records;
   private final Audit audit;
@@ -63,7 +63,7 @@ public final class AuditReader {
     Optional<FileAuditFilter> auditFilter =
         request.file().map(file -> trace(file, request.after().isPresent()));
     List<AuditEntry> found = new ArrayList<>();
-    for (int step = 0; step < STEPS; step++) {
+    for (int step = 0; step < MAX_PAGES_PER_REQUEST; step++) {
       List<AuditLog.Part> parts = log.after(cursor);
       if (parts.isEmpty()) {
         return page(found, Optional.empty());

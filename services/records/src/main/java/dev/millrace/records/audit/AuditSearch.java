@@ -16,7 +16,7 @@ public final class AuditSearch {
   private static final long MARGIN_MILLIS = 60_000;
 
   /// How many blocks are scanned on each side of a time.
-  private static final int REACH = 100;
+  private static final int MAX_BLOCKS_PER_SIDE = 100;
 
   /// How many blocks one request caches.
   private static final int CACHED_BLOCKS = 500;
@@ -37,21 +37,21 @@ public final class AuditSearch {
   }
 
   /// Finds a matching entry in the blocks around a time, nearest block first.
-  public Optional<AuditEntry> near(long millis, Predicate<AuditEntry> wanted) {
+  public Optional<AuditEntry> near(long millis, Predicate<AuditEntry> matches) {
     long start = firstBlockFrom(millis);
-    boolean[] passed = new boolean[2];
-    for (int step = 0; step < 2 * REACH; step++) {
+    boolean[] sideExhausted = new boolean[2];
+    for (int step = 0; step < 2 * MAX_BLOCKS_PER_SIDE; step++) {
       int side = step % 2;
-      if (!passed[side]) {
+      if (!sideExhausted[side]) {
         List<AuditEntry> close =
             block(side == 0 ? start + step / 2 : start - 1 - step / 2).stream()
                 .filter(it -> Math.abs(it.timeMillis() - millis) <= MARGIN_MILLIS)
                 .toList();
-        Optional<AuditEntry> found = close.stream().filter(wanted).findFirst();
+        Optional<AuditEntry> found = close.stream().filter(matches).findFirst();
         if (found.isPresent()) {
           return found;
         }
-        passed[side] = close.isEmpty();
+        sideExhausted[side] = close.isEmpty();
       }
     }
     return Optional.empty();

@@ -29,9 +29,9 @@ final class ChainCheck {
   private final List<String> unproven = new ArrayList<>();
 
   /// The block number from the head that the user saved earlier, or 0.
-  private final long notedNumber;
+  private final long savedHeadNumber;
 
-  private final String notedHash;
+  private final String savedHeadHash;
   private long entries;
 
   /// @param head the head that an earlier verification printed
@@ -43,8 +43,8 @@ final class ChainCheck {
     }
     this.records = records;
     this.chain = new AuditChain(records);
-    this.notedNumber = Long.parseLong(Objects.requireNonNullElse(noted.group(1), "0"));
-    this.notedHash = Objects.requireNonNullElse(noted.group(2), "");
+    this.savedHeadNumber = Long.parseLong(Objects.requireNonNullElse(noted.group(1), "0"));
+    this.savedHeadHash = Objects.requireNonNullElse(noted.group(2), "");
   }
 
   Verification run() {
@@ -57,7 +57,7 @@ final class ChainCheck {
           "there are blocks after the end of the chain: they were added, or the end was changed");
     }
     long deleted = walk(ends);
-    if (notedNumber > ends.last()) {
+    if (savedHeadNumber > ends.last()) {
       problems.add(
           "the chain ends before the given head: entries were cut off, or an older catalog was restored");
     }
@@ -71,7 +71,7 @@ final class ChainCheck {
               .formatted(deleted));
     }
     unproven.add(
-        notedNumber > deleted
+        savedHeadNumber > deleted
             ? "that the chain was not rewritten or cut off after the given head"
             : "that the whole chain was not rewritten, or its end cut off: that needs the head of an earlier verification, from a block that is still kept");
     unproven.add(
@@ -124,7 +124,7 @@ final class ChainCheck {
           "block %s of %s has an entry that was changed, added or removed"
               .formatted(number, Instant.ofEpochMilli(block.newestMillis())));
     }
-    if (number == notedNumber && !hash.equals(notedHash)) {
+    if (number == savedHeadNumber && !hash.equals(savedHeadHash)) {
       problems.add(
           "block %s is not the given head: the chain was rewritten, or an older catalog was restored"
               .formatted(number));

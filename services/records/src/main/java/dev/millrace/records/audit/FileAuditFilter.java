@@ -75,14 +75,14 @@ final class FileAuditFilter {
   private final Set<String> jobs = new HashSet<>();
 
   /// The jobs of which only some outputs derive from the file, mapped to those outputs' names.
-  private final Map<String, Set<String>> ownOutputs = new HashMap<>();
+  private final Map<String, Set<String>> derivedOutputsByJob = new HashMap<>();
 
   /// The folders that contain an analysis result for the file, mapped to the time of the first
   /// result.
   private final Map<String, Long> analysed = new HashMap<>();
 
   private final FileNameHistory otherNames;
-  private int aliases;
+  private int aliasCount;
 
   private FileAuditFilter(String file, UncheckedVersionLookup versions) {
     this.jobOutputs = new JobOutputs(versions);
@@ -116,8 +116,8 @@ final class FileAuditFilter {
       }
     }
     derivations.forEach(
-        cursor -> entries(log.after(cursor)).reversed().forEach(auditFilter::followOn));
-    entries(newest).reversed().forEach(auditFilter::followOn);
+        cursor -> entries(log.after(cursor)).reversed().forEach(auditFilter::followForward));
+    entries(newest).reversed().forEach(auditFilter::followForward);
     return auditFilter;
   }
 
@@ -137,7 +137,7 @@ final class FileAuditFilter {
 
   private void followBack(AuditEntry entry) {
     if (entry.action().equals(Event.COPY)
-        && entry.target().flatMap(it -> via(it, entry)).isPresent()) {
+        && entry.target().flatMap(it -> relation(it, entry)).isPresent()) {
       for (String source : entry.sources()) {
         Name name = Name.of(source);
         note(copies, name, new Alias("an earlier name", 0, entry.timeMillis(), name.version));
@@ -146,7 +146,7 @@ final class FileAuditFilter {
     }
   }
 
-  private void followOn(AuditEntry entry) {
+  private void followForward(AuditEntry entry) {
     if (entry.target().isEmpty()) {
       Optional<String> job = jobOf(entry);
       if (job.isPresent() && mentions(entry)) {
@@ -177,12 +177,12 @@ final class FileAuditFilter {
   private void followJob(String job, AuditEntry entry, Name target, Alias alias) {
     Optional<List<String>> own = jobOutputs.of(JobId.parse(job), Set.copyOf(sourcesIn(entry)));
     if (own.isEmpty()) {
-      ownOutputs.remove(job);
+      derivedOutputsByJob.remove(job);
       noteOutput(job, target, alias);
-    } else if (!jobs.contains(job) || ownOutputs.containsKey(job)) {
+    } else if (!jobs.contains(job) || derivedOutputsByJob.containsKey(job)) {
       for (String path : own.get()) {
         var name = new Name(target.path + "/" + path, Optional.empty());
-        ownOutputs.computeIfAbsent(job, _ -> new HashSet<>()).add(name.path);
+        derivedOutputsByJob.computeIfAbsent(job, _ -> new HashSet<>()).add(name.path);
         noteOutput(job, name, alias);
       }
     }
@@ -223,10 +223,10 @@ final class FileAuditFilter {
   }
 
   private void note(Map<String, List<Alias>> names, Name name, Alias alias) {
-    if (isAsked(name.path)) {
+    if (isTracedPath(name.path)) {
       return;
     }
-    if (++aliases > MAX_NAMES) {
+    if (++aliasCount > MAX_NAMES) {
       throw new MillraceException(
           ErrorCode.TOO_LARGE,
           "%s: its files have more than %s copies and results: ask for a smaller folder"
@@ -237,7 +237,7 @@ final class FileAuditFilter {
 
   /// Returns the entry if it concerns the file, keeping only those of its sources that do.
   Optional<AuditEntry> select(AuditEntry entry) {
-    return via(entry)
+    return relation(entry)
         .map(via ->
             new AuditEntry(
                 entry.timeMillis(),
@@ -253,12 +253,12 @@ final class FileAuditFilter {
   }
 
   private List<String> sourcesIn(AuditEntry entry) {
-    return entry.sources().stream().filter(it -> via(it, entry).isPresent()).toList();
+    return entry.sources().stream().filter(it -> relation(it, entry).isPresent()).toList();
   }
 
   /// Describes how an entry relates to the file. The string is empty if the entry names the file
   /// itself, and absent if it is unrelated.
-  private Optional<String> via(AuditEntry entry) {
+  private Optional<String> relation(AuditEntry entry) {
     if (entry.action().equals("read-backup")) {
       return Optional.of("a backup, which may hold it");
     }
@@ -273,11 +273,11 @@ final class FileAuditFilter {
     if (entry.target().isPresent()) {
       return entry
           .target()
-          .filter(it -> isAsked(Name.of(it).path))
+          .filter(it -> isTracedPath(Name.of(it).path))
           .map(_ -> "")
           .or(() ->
               entry.sources().stream()
-                  .flatMap(it -> via(it, entry).stream())
+                  .flatMap(it -> relation(it, entry).stream())
                   .min(Comparator.naturalOrder()));
     }
     String subject = entry.subject();
@@ -289,7 +289,7 @@ final class FileAuditFilter {
     } else if (entry.action().equals("list-figures")) {
       byName = mentions(entry) ? Optional.of("") : figuresIn(subject, entry);
     } else {
-      byName = mentions(entry) ? Optional.of("") : via(subject, entry);
+      byName = mentions(entry) ? Optional.of("") : relation(subject, entry);
     }
     return byName.or(() ->
         jobOf(entry)
@@ -300,7 +300,7 @@ final class FileAuditFilter {
 
   /// Whether an entry is the download of an output that a job has made from other inputs.
   private boolean readsOtherOutput(String job, AuditEntry entry) {
-    Set<String> own = ownOutputs.get(job);
+    Set<String> own = derivedOutputsByJob.get(job);
     return own != null
         && entry.job().isPresent()
         && withFolders(Name.of(entry.subject()).path).noneMatch(own::contains);
@@ -308,12 +308,13 @@ final class FileAuditFilter {
 
   private Optional<String> viaNameOrFolder(String name, AuditEntry entry) {
     boolean above = name.endsWith("/") && file.startsWith(name);
-    return via(name, entry).or(() -> above ? Optional.of("a folder above it") : Optional.empty());
+    return relation(name, entry)
+        .or(() -> above ? Optional.of("a folder above it") : Optional.empty());
   }
 
-  private Optional<String> via(String text, AuditEntry entry) {
+  private Optional<String> relation(String text, AuditEntry entry) {
     Name name = Name.of(text);
-    if (isAsked(name.path) || isAsked(text)) {
+    if (isTracedPath(name.path) || isTracedPath(text)) {
       return Optional.of("");
     }
     Optional<String> via = alias(copies, name.path, name, entry);
@@ -349,7 +350,7 @@ final class FileAuditFilter {
         .findFirst();
   }
 
-  private boolean isAsked(String path) {
+  private boolean isTracedPath(String path) {
     return path.equals(file) || path.startsWith(folder);
   }
 

@@ -30,15 +30,15 @@ final class FileNameHistory {
   record Span(String path, String via, long fromMillis, long toMillis) {}
 
   private final Catalog catalog;
-  private final Consumer<Span> found;
+  private final Consumer<Span> listener;
   private final boolean anyMoves;
   private final Set<MoveRecord> followedBack = new HashSet<>();
-  private final Set<MoveRecord> followedOn = new HashSet<>();
+  private final Set<MoveRecord> followedForward = new HashSet<>();
   private final NavigableMap<String, List<Span>> spans = new TreeMap<>();
 
-  FileNameHistory(Catalog catalog, Consumer<Span> found) {
+  FileNameHistory(Catalog catalog, Consumer<Span> listener) {
     this.catalog = catalog;
-    this.found = found;
+    this.listener = listener;
     this.anyMoves =
         !catalog
             .query(new CatalogQuery.ListRecords(MoveRecord.BY_OLD, "", Optional.empty(), 1))
@@ -58,22 +58,22 @@ final class FileNameHistory {
   }
 
   /// Finds the later names of the file that was stored at `path` at time `millis`.
-  void followForward(String path, long millis, String via) {
+  void followForward(String path, long millis, String relation) {
     scope(path)
         .flatMap(name -> movesFrom(name).filter(it -> it.timeMillis() >= millis).findFirst())
-        .ifPresent(move -> followForward(move, via));
+        .ifPresent(move -> followForward(move, relation));
   }
 
   /// Finds the later names of a job's output, which was written to `path` or into a folder with
   /// that name.
-  void followOutput(String path, JobId job, String via) {
+  void followOutput(String path, JobId job, String relation) {
     Stream.of(path, path + "/")
         .flatMap(name -> scope(name).stream())
         .flatMap(this::movesFrom)
         .filter(move ->
             move.versions().stream()
                 .anyMatch(id -> JobVersions.isDerived(JobVersions.resultVersionId(job), id)))
-        .forEach(move -> followForward(move, via));
+        .forEach(move -> followForward(move, relation));
   }
 
   /// Finds the earlier names of the file that was at `path` at time `millis`.
@@ -94,7 +94,7 @@ final class FileNameHistory {
             movesFrom(move.from())
                 .filter(it -> it.sequence() < move.sequence() && !sameCommit(it, move))
                 .reduce((_, later) -> later);
-        note(
+        addSpan(
             move.from(),
             "an earlier name",
             freed.map(it -> it.timeMillis() + 1).orElse(0L),
@@ -108,14 +108,14 @@ final class FileNameHistory {
     }
   }
 
-  private void followForward(MoveRecord first, String via) {
+  private void followForward(MoveRecord first, String relation) {
     for (Optional<MoveRecord> next = Optional.of(first);
-        next.isPresent() && followedOn.add(next.get()); ) {
+        next.isPresent() && followedForward.add(next.get()); ) {
       MoveRecord move = next.get();
       next = movesFrom(move.to()).filter(it -> it.sequence() > move.sequence()).findFirst();
-      note(
+      addSpan(
           move.to(),
-          via,
+          relation,
           move.timeMillis(),
           next.map(MoveRecord::timeMillis).orElse(Long.MAX_VALUE));
     }
@@ -126,10 +126,10 @@ final class FileNameHistory {
     return one.timeMillis() == other.timeMillis() && one.to().equals(other.to());
   }
 
-  private void note(KeyScope name, String via, long fromMillis, long toMillis) {
-    var span = new Span(name.toString(), via, fromMillis, toMillis);
+  private void addSpan(KeyScope name, String relation, long fromMillis, long toMillis) {
+    var span = new Span(name.toString(), relation, fromMillis, toMillis);
     spans.computeIfAbsent(span.path(), _ -> new ArrayList<>()).add(span);
-    found.accept(span);
+    listener.accept(span);
   }
 
   /// If one of the traced files was in this folder at this time, returns how that name relates to

@@ -28,7 +28,7 @@ public record Move(
 
   /// Returns the caller with all permissions. The real permissions were checked when the move
   /// began, and may since have moved with the files.
-  public Caller unchecked() {
+  public Caller callerWithAllPermissions() {
     return new Caller(
         caller.id(), caller.name(), Role.ADMINISTRATOR, false, List.of(), caller.address());
   }
@@ -57,7 +57,7 @@ public record Move(
 
   /// Returns this move without the individually named files that have [#changed]. Results derived
   /// from those files stay too.
-  public Move unchanged(UncheckedVersionLookup versions) {
+  public Move withoutChangedFiles(UncheckedVersionLookup versions) {
     return new Move(
         caller,
         renames.stream().filter(it -> !changed(versions, it.from(), it.to())).toList(),

@@ -64,19 +64,19 @@ final class AccessKeys {
         (caller, request) -> {
           Account account = named(caller, request.user()).value();
           return new AccessKeyOperations.AccessKeys(
-              list(account), endpoint.get(), ended(Optional.of(account)));
+              list(account), endpoint.get(), keysRevokedByRestore(Optional.of(account)));
         });
     handlers.add(
         AccessKeyOperations.LIST_ALL,
         (_, _) ->
             new AccessKeyOperations.AccessKeys(
-                records.stream(StoredKey.LASTING, "")
+                records.stream(StoredKey.PERMANENT, "")
                     .filter(row -> valid(row.value()))
                     .map(AccessKeys::view)
                     .sorted(Comparator.comparingLong(AccessKey::createdMillis).reversed())
                     .toList(),
                 endpoint.get(),
-                ended(Optional.empty())));
+                keysRevokedByRestore(Optional.empty())));
     handlers.add(
         AccessKeyOperations.CREATE,
         (caller, request) ->
@@ -86,7 +86,7 @@ final class AccessKeys {
         AccessKeyOperations.CREATE_CHOSEN,
         (caller, request) -> createChosen(caller, request, Optional.empty(), endpoint.get()));
     handlers.addAction(AccessKeyOperations.REVOKE, this::revoke);
-    exports.add("access-keys", StoredKey.LASTING, AccessKey.class, row -> List.of(view(row)));
+    exports.add("access-keys", StoredKey.PERMANENT, AccessKey.class, row -> List.of(view(row)));
   }
 
   /// Finds a key for [S3Access#key]. The returned key's caller has no client address yet.
@@ -113,7 +113,7 @@ final class AccessKeys {
   }
 
   private static Kind<StoredKey> kindOf(String id) {
-    return TemporaryKeys.ID.matcher(id).matches() ? StoredKey.TEMPORARY : StoredKey.LASTING;
+    return TemporaryKeys.ID.matcher(id).matches() ? StoredKey.TEMPORARY : StoredKey.PERMANENT;
   }
 
   private Optional<StoredKey> stored(String id) {
@@ -137,17 +137,18 @@ final class AccessKeys {
   /// Returns the changes that revoke all of an account's keys.
   static List<RecordChange> endAll(Records records, Account account) {
     return Stream.concat(
-            of(records, StoredKey.LASTING, account).map(row -> StoredKey.LASTING.delete(row.key())),
+            of(records, StoredKey.PERMANENT, account)
+                .map(row -> StoredKey.PERMANENT.delete(row.key())),
             RevokedKeys.changesToForget(records, account, _ -> true).stream())
         .toList();
   }
 
-  private List<AccessKey> ended(Optional<Account> account) {
+  private List<AccessKey> keysRevokedByRestore(Optional<Account> account) {
     return RevokedKeys.list(records, account, parts.clock().currentMillis());
   }
 
   private List<AccessKey> list(Account account) {
-    return Stream.of(StoredKey.LASTING, StoredKey.TEMPORARY)
+    return Stream.of(StoredKey.PERMANENT, StoredKey.TEMPORARY)
         .flatMap(
             kind -> of(records, kind, account).filter(row -> valid(row.value())).limit(MAX_KEYS))
         .map(AccessKeys::view)
@@ -163,7 +164,7 @@ final class AccessKeys {
 
   IssuedAccessKey createChosen(
       Caller caller, ChosenKey request, Optional<StoredKey.Parent> parent, String endpoint) {
-    check(request);
+    validate(request);
     return create(
         caller,
         request.accessKey(),
@@ -173,7 +174,7 @@ final class AccessKeys {
         endpoint);
   }
 
-  private static void check(ChosenKey request) {
+  private static void validate(ChosenKey request) {
     String id = request.accessKey();
     if (!ID.matcher(id).matches() || TemporaryKeys.ID.matcher(id).matches()) {
       throw MillraceException.invalid(
@@ -190,13 +191,13 @@ final class AccessKeys {
   /// id. The list is empty if the account already has exactly this key.
   ///
   /// @throws MillraceException RECORD_EXISTS if the id belongs to another account
-  List<RecordChange> setting(Caller caller, Account account, ChosenKey wanted) {
-    check(wanted);
-    wanted.key().policy().ifPresent(policies::checkOfKey);
-    String id = wanted.accessKey();
+  List<RecordChange> changesToSetKey(Caller caller, Account account, ChosenKey requested) {
+    validate(requested);
+    requested.key().policy().ifPresent(policies::checkOfKey);
+    String id = requested.accessKey();
     StoredKey key =
         StoredKey.of(
-            parts, account, wanted.key(), Optional.of(wanted.secretKey()), Optional.empty());
+            parts, account, requested.key(), Optional.of(requested.secretKey()), Optional.empty());
     Optional<Row<StoredKey>> before = findPermanentKey(id);
     Optional<StoredKey> present = before.map(Row::value).filter(this::valid);
     if (present.filter(it -> !it.account().equals(account.id())).isPresent()) {
@@ -204,27 +205,27 @@ final class AccessKeys {
     }
     return present.filter(it -> same(it, key) && it.label().equals(key.label())).isPresent()
         ? List.of()
-        : storing(caller, account, id, key, before);
+        : changesToStoreKey(caller, account, id, key, before);
   }
 
-  private List<RecordChange> storing(
+  private List<RecordChange> changesToStoreKey(
       Caller caller, Account account, String id, StoredKey key, Optional<Row<StoredKey>> before) {
-    List<RecordChange> changes = makeRoom(account, id);
+    List<RecordChange> changes = deleteExpiredAndCheckLimit(account, id);
     changes.addAll(
         RevokedKeys.changesToForget(records, account, ended -> ended.accessKey().equals(id)));
-    changes.add(StoredKey.LASTING.put(id, key).expecting(before.map(Row::revision).orElse(0L)));
+    changes.add(StoredKey.PERMANENT.put(id, key).expecting(before.map(Row::revision).orElse(0L)));
     changes.add(parts.audit().entry(caller, "create-access-key", key.user() + " " + id));
     return changes;
   }
 
-  List<RecordChange> revoking(Caller caller, Row<StoredKey> key) {
+  List<RecordChange> changesToRevokeKey(Caller caller, Row<StoredKey> key) {
     return List.of(
-        StoredKey.LASTING.delete(key),
+        StoredKey.PERMANENT.delete(key),
         parts.audit().entry(caller, "revoke-access-key", key.value().user() + " " + key.key()));
   }
 
   Optional<Row<StoredKey>> findPermanentKey(String id) {
-    return records.get(StoredKey.LASTING, id);
+    return records.get(StoredKey.PERMANENT, id);
   }
 
   /// Finds the administrator who owns the key with this id, provided that the key is unrestricted.
@@ -252,7 +253,7 @@ final class AccessKeys {
       }
       Optional<Row<StoredKey>> before = findPermanentKey(id);
       if (before.filter(it -> valid(it.value())).isEmpty()) {
-        List<RecordChange> changes = storing(caller, row.value(), id, key, before);
+        List<RecordChange> changes = changesToStoreKey(caller, row.value(), id, key, before);
         changes.add(Account.KIND.replace(row, row.value()));
         records.change(changes);
       } else if (!same(before.get().value(), key)) {
@@ -262,7 +263,7 @@ final class AccessKeys {
     });
   }
 
-  private boolean same(StoredKey before, StoredKey wanted) {
+  private boolean same(StoredKey before, StoredKey requested) {
     Function<StoredKey, List<?>> terms =
         it ->
             List.of(
@@ -271,7 +272,7 @@ final class AccessKeys {
                 it.limit(),
                 it.policy(),
                 it.expiresMillis().map(end -> end - it.createdMillis()));
-    return terms.apply(before).equals(terms.apply(wanted));
+    return terms.apply(before).equals(terms.apply(requested));
   }
 
   private static MillraceException taken(String id, StoredKey before) {
@@ -283,11 +284,14 @@ final class AccessKeys {
 
   /// Returns the changes that delete an account's expired keys, other than `newId`. Fails with
   /// TOO_LARGE if too many keys remain.
-  private List<RecordChange> makeRoom(Account account, String newId) {
+  private List<RecordChange> deleteExpiredAndCheckLimit(Account account, String newId) {
     List<Row<StoredKey>> others =
-        of(records, StoredKey.LASTING, account).filter(row -> !row.key().equals(newId)).toList();
+        of(records, StoredKey.PERMANENT, account).filter(row -> !row.key().equals(newId)).toList();
     List<RecordChange> expired =
-        others.stream().filter(row -> !valid(row.value())).map(StoredKey.LASTING::delete).toList();
+        others.stream()
+            .filter(row -> !valid(row.value()))
+            .map(StoredKey.PERMANENT::delete)
+            .toList();
     if (others.size() - expired.size() >= MAX_KEYS) {
       throw new MillraceException(
           ErrorCode.TOO_LARGE,

@@ -61,7 +61,7 @@ record Account(
   }
 
   /// Whether the user signs in through an OpenID provider, so that Millrace never sees a password.
-  boolean atProvider() {
+  boolean usesOpenId() {
     return external.filter(link -> !link.ldap()).isPresent();
   }
 
@@ -76,7 +76,7 @@ record Account(
   }
 
   /// Whether both accounts have the same password, second-factor requirement and external identity.
-  boolean signsInLike(Account other) {
+  boolean hasSameSignInAs(Account other) {
     return passwordHash.equals(other.passwordHash)
         && hasSecondFactor() == other.hasSecondFactor()
         && external.map(ExternalLink::alias).equals(other.external.map(ExternalLink::alias));

@@ -30,7 +30,7 @@ import java.util.stream.Stream;
 final class AccountLookup {
   private final Records records;
   private final Catalog catalog;
-  private volatile Function<String, List<Grant>> shared = _ -> List.of();
+  private volatile Function<String, List<Grant>> sharedGrantsOf = _ -> List.of();
 
   AccountLookup(Records records, Catalog catalog) {
     this.records = records;
@@ -131,11 +131,11 @@ final class AccountLookup {
     return withoutShares(id, credential)
         .map(own ->
             own.withGrants(
-                Stream.concat(own.grants().stream(), shared.apply(id).stream()).toList()));
+                Stream.concat(own.grants().stream(), sharedGrantsOf.apply(id).stream()).toList()));
   }
 
   void includeShares(Function<String, List<Grant>> grants) {
-    shared = grants;
+    sharedGrantsOf = grants;
   }
 
   /// Returns the caller of an active account, without what others have shared with it.
@@ -151,7 +151,13 @@ final class AccountLookup {
               .forEach(group -> grants.addAll(group.grants()));
           boolean commands = account.mayRunCommands() || account.role() == Role.ADMINISTRATOR;
           return new Caller(
-              id, account.name(), account.role(), commands, shown(grants), "", credential);
+              id,
+              account.name(),
+              account.role(),
+              commands,
+              effectiveGrants(grants),
+              "",
+              credential);
         });
   }
 
@@ -181,7 +187,7 @@ final class AccountLookup {
         .orElse(-1L);
   }
 
-  private List<Grant> shown(List<StoredGrant> grants) {
+  private List<Grant> effectiveGrants(List<StoredGrant> grants) {
     return inForce(grants).stream()
         .map(StoredGrant::grant)
         .sorted(Comparator.comparing(Grant::place))
@@ -200,7 +206,7 @@ final class AccountLookup {
         account.enabled(),
         account.mayRunCommands() || account.role() == Role.ADMINISTRATOR,
         account.passwordHash().isPresent(),
-        shown(account.grants()),
+        effectiveGrants(account.grants()),
         groups.stream()
             .filter(group -> group.members().contains(account.id()))
             .map(StoredGroup::name)
@@ -232,7 +238,7 @@ final class AccountLookup {
             .filter(account -> group.members().contains(account.id()))
             .map(Account::name)
             .toList(),
-        shown(group.grants()),
+        effectiveGrants(group.grants()),
         policyNames(AttachedPolicies.keyOfGroup(group.name())));
   }
 }

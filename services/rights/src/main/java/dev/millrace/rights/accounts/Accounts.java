@@ -162,7 +162,7 @@ public final class Accounts {
         RedirectUris.KIND,
         StoredGroup.KIND,
         Credentials.KIND,
-        StoredKey.LASTING,
+        StoredKey.PERMANENT,
         StoredKey.TEMPORARY,
         RevokedKeys.KIND,
         DisabledCapabilities.KIND,
@@ -201,7 +201,7 @@ public final class Accounts {
 
   /// Stores the sign-in settings from a node's settings file, and then periodically checks for
   /// users who have left, until the returned registration is closed.
-  public Registration keepSignIn(String node, Map<String, String> file, Duties duties) {
+  public Registration startSignInChecks(String node, Map<String, String> file, Duties duties) {
     return signInAdmin.start(node, file, duties);
   }
 
@@ -227,7 +227,7 @@ public final class Accounts {
   }
 
   /// Whether this is the id of an administrator's key that has no expiry, limit or policy.
-  public boolean administers(String accessKey) {
+  public boolean isUnrestrictedAdministratorKey(String accessKey) {
     return accessKeys.administratorWith(accessKey).isPresent();
   }
 
@@ -248,12 +248,12 @@ public final class Accounts {
 
   /// Makes this key the root key of an administrator account, which is created if necessary.
   ///
-  /// @param signsIn whether the secret also becomes the password of an account that has none
+  /// @param countSignNames whether the secret also becomes the password of an account that has none
   /// @throws MillraceException INVALID_ARGUMENT; RECORD_EXISTS if an ordinary user has the name or
   ///   the key
   public AccountOperations.User setRoot(String accessKey, String secretKey, boolean signsIn) {
     AccountOperations.User user = root.set(accessKey, secretKey, signsIn);
-    changed();
+    invalidateCaches();
     return user;
   }
 
@@ -278,7 +278,7 @@ public final class Accounts {
         all.put("The policy '" + it.name() + "' of " + account.name(), List.of(it.json()));
       }
     }
-    records.stream(StoredKey.LASTING, "")
+    records.stream(StoredKey.PERMANENT, "")
         .map(Row::value)
         .forEach(key ->
             key.policy()
@@ -359,11 +359,11 @@ public final class Accounts {
   /// Gives the caller all permissions on a bucket that it has just created.
   public void grantAll(Caller caller, Bucket bucket) {
     var _ = users.grantAll(caller, caller.name(), bucket);
-    changed();
+    invalidateCaches();
   }
 
   /// Forgets the cached callers, so that a change at this gateway takes effect here at once.
-  public void changed() {
+  public void invalidateCaches() {
     attached.forget();
     byToken.clear();
     byAccessKey.clear();

@@ -101,15 +101,15 @@ final class Credentials {
 
   /// Returns the caller that a secret belongs to, if the secret is valid.
   ///
-  /// @param used whether the request counts as activity that keeps a session alive
-  Optional<Caller> caller(String secret, boolean used) {
+  /// @param countsAsActivity whether the request counts as activity that keeps a session alive
+  Optional<Caller> caller(String secret, boolean countsAsActivity) {
     if (!SECRET.matcher(secret).matches()) {
       return Optional.empty();
     }
     return records
         .get(KIND, keyOf(secret))
         .filter(this::valid)
-        .filter(row -> !row.value().session() || goesOn(row, used))
+        .filter(row -> !row.value().session() || checkAndExtendSession(row, countsAsActivity))
         .flatMap(row ->
             accountLookup
                 .caller(secret.substring(0, ID_CHARS), idOf(row.key()))
@@ -159,14 +159,14 @@ final class Credentials {
         .orElse(stored.endMillis());
   }
 
-  private boolean goesOn(Row<Stored> session, boolean used) {
+  private boolean checkAndExtendSession(Row<Stored> session, boolean countsAsActivity) {
     Optional<Account> account =
         records
             .get(Account.KIND, session.key().substring(0, ID_CHARS))
             .map(Row::value)
             .filter(it -> !rules.lacksSecondFactor(it));
-    if (account.isPresent() && used) {
-      moveEnd(
+    if (account.isPresent() && countsAsActivity) {
+      updateExpiry(
           session,
           rules.endMillis(account.get(), session.value().createdMillis(), clock.currentMillis()));
     }
@@ -178,10 +178,10 @@ final class Credentials {
     long latest = rules.idleEndMillis(clock.currentMillis());
     records.all(KIND, "").stream()
         .filter(row -> row.value().session() && row.value().endMillis() > latest)
-        .forEach(row -> moveEnd(row, latest));
+        .forEach(row -> updateExpiry(row, latest));
   }
 
-  private void moveEnd(Row<Stored> session, long endMillis) {
+  private void updateExpiry(Row<Stored> session, long endMillis) {
     if (Math.abs(endMillis - session.value().endMillis()) > SessionRules.SLACK_MILLIS) {
       // Another request may have updated it first. A full disk must not block the user, who needs
       // the session to delete files.

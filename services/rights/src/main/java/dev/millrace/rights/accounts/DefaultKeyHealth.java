@@ -13,7 +13,7 @@ import java.util.List;
 public record DefaultKeyHealth(Records records, MasterKeys keys, String defaultKey) {
   public List<Problem> problems() {
     return records
-        .get(StoredKey.LASTING, defaultKey)
+        .get(StoredKey.PERMANENT, defaultKey)
         .filter(row -> row.value().secret(keys).equals(defaultKey))
         .map(_ ->
             new Problem(

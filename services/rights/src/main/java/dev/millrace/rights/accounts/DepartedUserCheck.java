@@ -38,10 +38,10 @@ public final class DepartedUserCheck {
 
   /// The interval between provider checks. Each one also tests the client secret, which the
   /// provider logs as a failed sign-in.
-  private static final Duration PROVIDER_PAUSE = Duration.ofMinutes(5);
+  private static final Duration PROVIDER_CHECK_INTERVAL = Duration.ofMinutes(5);
 
   /// How long a provider outage can postpone a suspension. It covers a long weekend.
-  private static final Duration GRACE = Duration.ofDays(3);
+  private static final Duration MAX_OUTAGE_GRACE = Duration.ofDays(3);
 
   /// The outcome of the last check.
   ///
@@ -93,9 +93,10 @@ public final class DepartedUserCheck {
     Duration pause =
         loaded.settings().has(SignInKey.LDAP_URL)
             ? Duration.ofSeconds(loaded.settings().number(SignInKey.LDAP_CHECK_SECONDS))
-            : PROVIDER_PAUSE;
-    if (loaded.settings().has(SignInKey.OIDC_ISSUER) && pause.compareTo(PROVIDER_PAUSE) > 0) {
-      pause = PROVIDER_PAUSE;
+            : PROVIDER_CHECK_INTERVAL;
+    if (loaded.settings().has(SignInKey.OIDC_ISSUER)
+        && pause.compareTo(PROVIDER_CHECK_INTERVAL) > 0) {
+      pause = PROVIDER_CHECK_INTERVAL;
     }
     long pauseMillis = pause.toMillis();
     Optional<Outcome> last = last(parts.records());
@@ -104,7 +105,7 @@ public final class DepartedUserCheck {
                 it.revision() == loaded.revision()
                     && Math.abs(parts.clock().currentMillis() - it.checkedMillis()) < pauseMillis)
             .isEmpty()) {
-      run(RefreshTokens.PAUSE);
+      run(RefreshTokens.REFRESH_INTERVAL);
     } else {
       // Keep reporting the last check's problem until the next check, whichever process found it.
       last.flatMap(it -> it.problems().stream().findFirst())
@@ -137,10 +138,13 @@ public final class DepartedUserCheck {
     boolean up = attempt(problems, () -> checkProvider(loaded, active, refreshPause, problems));
     long downMillis =
         Math.clamp(
-            before.providerDownMillis() + (up ? -passedMillis : passedMillis), 0, GRACE.toMillis());
+            before.providerDownMillis() + (up ? -passedMillis : passedMillis),
+            0,
+            MAX_OUTAGE_GRACE.toMillis());
     long oldestMillis =
         now
-            - Math.min(Math.max(downMillis, before.providerDownMillis()), GRACE.toMillis())
+            - Math.min(
+                Math.max(downMillis, before.providerDownMillis()), MAX_OUTAGE_GRACE.toMillis())
             - Duration.ofDays(loaded.settings().number(SignInKey.OIDC_SUSPEND_DAYS)).toMillis();
     active.stream()
         .filter(link -> link.confirmedMillis() < oldestMillis)
@@ -181,7 +185,8 @@ public final class DepartedUserCheck {
                     // definite result.
                     .filter(person -> rules.admits(person) || !person.enabled())
                     .ifPresentOrElse(
-                        person -> accounts.follow(link, person, rules), () -> missing.add(link));
+                        person -> accounts.syncAccount(link, person, rules),
+                        () -> missing.add(link));
         // One entry that can't be read must not hide the departures of the others.
         if (!attempt(problems, follow)) {
           ldap.requirePeople();

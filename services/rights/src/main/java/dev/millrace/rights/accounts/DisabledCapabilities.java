@@ -46,7 +46,7 @@ public final class DisabledCapabilities {
   }
 
   /// Returns the change that disables the S3 capabilities for a new account.
-  public static RecordChange safeChoice(String accountId) {
+  public static RecordChange disableS3Capabilities(String accountId) {
     return KIND.put(accountId, new Stored(Capability.ofS3()));
   }
 
@@ -63,7 +63,7 @@ public final class DisabledCapabilities {
 
   /// Whether a capability is disabled for a caller. For administrators, only the store-wide ban on
   /// public access applies (see [#publicAccessOff]).
-  public boolean from(Caller caller, Capability capability) {
+  public boolean isDisabledFor(Caller caller, Capability capability) {
     return caller.administrator()
         ? capability == Capability.PUBLIC && publicAccessOff()
         : cache.get(ALL, this::read).contains(capability)

@@ -30,7 +30,7 @@ import java.util.function.BiFunction;
 record ExternalAccounts(
     Accounts.Parts parts, AccountLookup accountLookup, Users users, Groups groups) {
   /// The author of these changes in the audit log.
-  private static final Caller AUTHOR = SignIn.claimed("(directory)", "");
+  private static final Caller AUTHOR = SignIn.auditCaller("(directory)", "");
 
   /// The minimum interval between updates of the time at which a user was last confirmed by the
   /// provider. A program may present a token with every request, which isn't worth a write each
@@ -45,7 +45,7 @@ record ExternalAccounts(
     if (rules.admits(person)) {
       createUnlessLinked(person, link);
     }
-    Optional<Account> account = follow(link, person, rules);
+    Optional<Account> account = syncAccount(link, person, rules);
     return account
         .filter(Account::active)
         .orElseThrow(() ->
@@ -74,12 +74,12 @@ record ExternalAccounts(
 
   /// Returns the account for a token that a program presents. A stale token, or one issued to a
   /// client that receives no groups, doesn't change the account.
-  Account admitToken(OpenIdPerson shown, GroupRules rules, String address) {
-    ExternalPerson person = linked(shown);
+  Account admitToken(OpenIdPerson presented, GroupRules rules, String address) {
+    ExternalPerson person = linked(presented);
     Optional<Account> known = find(person, person.subject()).map(Row::value);
     if (known
         .flatMap(Account::external)
-        .filter(link -> link.suspended() && shown.issuedMillis() <= link.confirmedMillis())
+        .filter(link -> link.suspended() && presented.issuedMillis() <= link.confirmedMillis())
         .isPresent()) {
       throw refusal(
           known,
@@ -87,7 +87,7 @@ record ExternalAccounts(
           address,
           "the token is older than the suspension of your account: get a new one");
     }
-    if (shown.thin()
+    if (presented.thin()
         && (!rules.admits(person) || known.filter(it -> dependsOnGroups(it, rules)).isPresent())) {
       return known
           .filter(Account::active)
@@ -110,14 +110,16 @@ record ExternalAccounts(
   /// one person by several claims. An account that is linked to another of these is relinked to the
   /// preferred one, unless that has an account too. Until the cluster has been upgraded, only `sub`
   /// is used, because older nodes know no other.
-  private ExternalPerson linked(OpenIdPerson shown) {
-    ExternalPerson person = shown.person();
-    if (shown.subjects().size() == 1 || !parts.records().inForce(FeatureFormat.MOVES)) {
-      return person.withSubject(shown.subjects().getFirst());
+  private ExternalPerson linked(OpenIdPerson presented) {
+    ExternalPerson person = presented.person();
+    if (presented.subjects().size() == 1 || !parts.records().inForce(FeatureFormat.MOVES)) {
+      return person.withSubject(presented.subjects().getFirst());
     }
     return Records.retrying(() -> {
       Optional<Row<Account>> found =
-          shown.subjects().stream().flatMap(subject -> find(person, subject).stream()).findFirst();
+          presented.subjects().stream()
+              .flatMap(subject -> find(person, subject).stream())
+              .findFirst();
       if (found.isEmpty()) {
         return person;
       }
@@ -186,33 +188,35 @@ record ExternalAccounts(
           ErrorCode.RECORD_EXISTS,
           () ->
               users.create(
-                  AUTHOR, account, List.of(DisabledCapabilities.safeChoice(account.id()))));
+                  AUTHOR,
+                  account,
+                  List.of(DisabledCapabilities.disableS3Capabilities(account.id()))));
     }
   }
 
   /// Updates the linked account, if there is one, with the person's names, role and groups, or
   /// suspends it if the group rules no longer admit the person.
-  Optional<Account> follow(ExternalLink link, ExternalPerson person, GroupRules rules) {
-    return follow(link, person, rules, true);
+  Optional<Account> syncAccount(ExternalLink link, ExternalPerson person, GroupRules rules) {
+    return syncAccount(link, person, rules, true);
   }
 
   /// Updates an account from the claims of a token refresh. This doesn't count as a sign-in,
   /// because some providers refresh the tokens of users whom they would no longer let sign in.
-  void followRefresh(ExternalLink link, ExternalPerson person, GroupRules rules) {
-    var _ = follow(link, person, rules, false);
+  void syncFromRefresh(ExternalLink link, ExternalPerson person, GroupRules rules) {
+    var _ = syncAccount(link, person, rules, false);
   }
 
-  private Optional<Account> follow(
-      ExternalLink link, ExternalPerson person, GroupRules rules, boolean confirms) {
+  private Optional<Account> syncAccount(
+      ExternalLink link, ExternalPerson person, GroupRules rules, boolean isSignIn) {
     return change(
         link,
         (account, before) -> {
           long now = parts.clock().currentMillis();
-          if (!rules.admits(person) || (before.suspended() && !confirms)) {
+          if (!rules.admits(person) || (before.suspended() && !isSignIn)) {
             return account.withExternal(Optional.of(before.refuse(now)));
           }
           boolean recent =
-              !confirms
+              !isSignIn
                   || before.ldap()
                   || Math.abs(now - before.confirmedMillis()) < CONFIRM_EVERY_MILLIS;
           var after =
@@ -263,7 +267,8 @@ record ExternalAccounts(
               Account next = change.apply(row.value(), before);
               ExternalLink after = next.external().orElseThrow();
               List<RecordChange> changes =
-                  new ArrayList<>(groups.move(row.key(), before.groups(), after.groups()));
+                  new ArrayList<>(
+                      groups.membershipChanges(row.key(), before.groups(), after.groups()));
               if (!changes.isEmpty() || next.role() != row.value().role()) {
                 changes.add(
                     parts

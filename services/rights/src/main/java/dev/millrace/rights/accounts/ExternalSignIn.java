@@ -31,14 +31,14 @@ final class ExternalSignIn {
   private static final int SEED_BYTES = 32;
 
   /// Limits concurrent calls, because unauthenticated clients can trigger them.
-  private static final int CALLS_AT_ONCE = 64;
+  private static final int MAX_CONCURRENT_CALLS = 64;
 
   private final Accounts.Parts parts;
   private final StoredSettings settings;
   private final ExternalAccounts accounts;
   private final RefreshTokens refreshTokens;
   private final RedirectUris redirectUris;
-  private final Semaphore calls = new Semaphore(CALLS_AT_ONCE);
+  private final Semaphore calls = new Semaphore(MAX_CONCURRENT_CALLS);
 
   ExternalSignIn(
       Accounts.Parts parts,
@@ -100,31 +100,31 @@ final class ExternalSignIn {
     Optional<ExternalPerson> person =
         callProvider(() -> {
           try (var ldap = new LdapDirectory(loaded.ldap(), parts.clock())) {
-            Supplier<Optional<LdapDirectory.Found>> ofAccount =
+            Supplier<Optional<LdapDirectory.Found>> findByLinkedAccount =
                 () ->
                     known
                         .flatMap(Account::external)
                         .filter(ExternalLink::ldap)
                         .flatMap(link -> ldap.bySubject(link.subject()));
-            Optional<LdapDirectory.Found> found = ldap.byName(name).or(ofAccount);
+            Optional<LdapDirectory.Found> found = ldap.byName(name).or(findByLinkedAccount);
             Optional<ExternalPerson> linked = found.flatMap(accounts::linked);
             if (found.isPresent() && linked.isEmpty()) {
               // If the typed name belongs to a linked account, look that account up by its id. This
               // throws while the directory hides the id attribute, so that nobody gets a second
               // account.
-              var _ = ofAccount.get();
+              var _ = findByLinkedAccount.get();
             }
             // A directory accepts many spellings of a name, so failed attempts are counted per
             // person.
-            String counted = found.map(it -> it.person().subject()).orElse(name);
-            boolean right =
+            String throttleKey = found.map(it -> it.person().subject()).orElse(name);
+            boolean passwordIsCorrect =
                 parts
                     .throttle()
                     .attempt(
-                        counted,
+                        throttleKey,
                         address,
                         () -> found.filter(it -> ldap.accepts(it, password)).isPresent());
-            return right
+            return passwordIsCorrect
                 ? linked.or(() -> found.map(LdapDirectory.Found::person))
                 : Optional.empty();
           }
@@ -151,7 +151,7 @@ final class ExternalSignIn {
 
   private OpenIdRedirect begin(BeginOpenId request) {
     String seed = Text.hex(parts.randomBytes(SEED_BYTES));
-    boolean offline = request.offline().orElse(false) && refreshTokens.wanted(settings.load());
+    boolean offline = request.offline().orElse(false) && refreshTokens.isEnabled(settings.load());
     return new OpenIdRedirect(
         askProvider(it -> it.authorizationUrl(request.redirectUri(), seed, offline)), seed);
   }

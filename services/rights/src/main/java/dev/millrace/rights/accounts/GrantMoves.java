@@ -67,7 +67,7 @@ public final class GrantMoves implements MoveParticipant {
         .groups()
         .forEach(group -> effects.addAll(plan(move, "the group " + group.name(), group.grants())));
     Map<String, String> names = all.stream().collect(Collectors.toMap(Account::id, Account::name));
-    records.stream(StoredKey.LASTING, "")
+    records.stream(StoredKey.PERMANENT, "")
         .map(Row::value)
         .forEach(key ->
             ofLimit(move, "An access key of " + key.user(), key.limit()).ifPresent(effects::add));
@@ -169,9 +169,9 @@ public final class GrantMoves implements MoveParticipant {
     return !versions.isVacant(inner.moved(rename.to(), rename.from()));
   }
 
-  private static Set<Right> rights(Caller person, Predicate<KeyScope> place) {
+  private static Set<Right> rights(Caller person, Predicate<KeyScope> matchesScope) {
     return person.grants().stream()
-        .filter(grant -> place.test(scope(grant)))
+        .filter(grant -> matchesScope.test(scope(grant)))
         .flatMap(grant -> grant.rights().stream())
         .collect(Collectors.toSet());
   }
@@ -192,10 +192,10 @@ public final class GrantMoves implements MoveParticipant {
   @Override
   public void begin(Move move) {
     for (Row<Account> row : records.all(Account.KIND, "")) {
-      follow(move, Account.KIND, row, Account::name, Account::grants, Account::withGrants);
+      moveGrants(move, Account.KIND, row, Account::name, Account::grants, Account::withGrants);
     }
     for (Row<StoredGroup> row : records.all(StoredGroup.KIND, "")) {
-      follow(
+      moveGrants(
           move,
           StoredGroup.KIND,
           row,
@@ -203,10 +203,10 @@ public final class GrantMoves implements MoveParticipant {
           StoredGroup::grants,
           (group, grants) -> new StoredGroup(group.name(), group.members(), grants));
     }
-    accounts.changed();
+    accounts.invalidateCaches();
   }
 
-  private <T extends Record> void follow(
+  private <T extends Record> void moveGrants(
       Move move,
       Kind<T> kind,
       Row<T> listed,

@@ -110,7 +110,7 @@ final class Groups {
 
   /// Returns the changes that add an account to the groups in `after`, and remove it from the other
   /// groups in `before`. Groups that don't exist are skipped.
-  List<RecordChange> move(String id, List<String> before, List<String> after) {
+  List<RecordChange> membershipChanges(String id, List<String> before, List<String> after) {
     return Stream.concat(before.stream(), after.stream())
         .distinct()
         .flatMap(name -> records.get(StoredGroup.KIND, name).stream())

@@ -71,7 +71,7 @@ record Invitations(
     // fails here.
     return view(
         users.update(
-            SignIn.claimed(name, caller.address()),
+            SignIn.auditCaller(name, caller.address()),
             name,
             "accept-invitation",
             name,

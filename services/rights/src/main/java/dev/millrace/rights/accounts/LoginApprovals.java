@@ -44,7 +44,7 @@ record LoginApprovals(Accounts.Parts parts, Credentials credentials, SignIn sign
   /// is dropped beyond this number.
   private static final int MAX_REQUESTS = 1000;
 
-  private static final int MAX_OF_ADDRESS = 50;
+  private static final int MAX_REQUESTS_PER_ADDRESS = 50;
 
   /// The session in which a request was approved.
   record Approver(String account, String session) {}
@@ -67,7 +67,8 @@ record LoginApprovals(Accounts.Parts parts, Credentials credentials, SignIn sign
         SignInOperations.READ_APPROVAL,
         (caller, request) -> {
           Row<Stored> row = undecided(caller, request.userCode());
-          return new ApprovalRequest(shown(row.key()), row.value().label(), row.value().address());
+          return new ApprovalRequest(
+              formatCode(row.key()), row.value().label(), row.value().address());
         });
     handlers.addAction(SignInOperations.DECIDE_APPROVAL, this::decide);
   }
@@ -80,7 +81,7 @@ record LoginApprovals(Accounts.Parts parts, Credentials credentials, SignIn sign
     if (all.stream()
             .filter(row -> valid(row) && row.value().address().equals(caller.address()))
             .count()
-        >= MAX_OF_ADDRESS) {
+        >= MAX_REQUESTS_PER_ADDRESS) {
       throw new MillraceException(
           ErrorCode.TOO_MANY_REQUESTS,
           "sign-in: too many requests from your address are waiting for approval: try again in ten minutes");
@@ -104,8 +105,8 @@ record LoginApprovals(Accounts.Parts parts, Credentials credentials, SignIn sign
                 Optional.empty())));
     parts.records().change(changes);
     return new PendingApproval(
-        "/approve?code=" + shown(code),
-        shown(code),
+        "/approve?code=" + formatCode(code),
+        formatCode(code),
         secret,
         INTERVAL_SECONDS,
         LIFETIME.toSeconds());
@@ -148,7 +149,7 @@ record LoginApprovals(Accounts.Parts parts, Credentials credentials, SignIn sign
             .records()
             .get(KIND, codeOf(secret))
             .filter(it -> valid(it) && it.value().sha256().equals(hash(secret).toString()))
-            .orElseThrow(LoginApprovals::ended);
+            .orElseThrow(LoginApprovals::expiredError);
     return new DeviceState(
         row.value()
             .approver()
@@ -156,7 +157,7 @@ record LoginApprovals(Accounts.Parts parts, Credentials credentials, SignIn sign
               Account account =
                   credentials
                       .ownerOfSession(approver.account(), approver.session())
-                      .orElseThrow(LoginApprovals::ended);
+                      .orElseThrow(LoginApprovals::expiredError);
               parts.records().change(KIND.delete(row));
               return signIn.beginSession(account, row.value().label(), caller.address());
             }),
@@ -181,7 +182,7 @@ record LoginApprovals(Accounts.Parts parts, Credentials credentials, SignIn sign
     return row.value().expiresMillis() > parts.clock().currentMillis();
   }
 
-  private static MillraceException ended() {
+  private static MillraceException expiredError() {
     return new MillraceException(
         ErrorCode.UNAUTHENTICATED,
         "sign-in: it was refused, or not approved in time: log in again");
@@ -191,7 +192,7 @@ record LoginApprovals(Accounts.Parts parts, Credentials credentials, SignIn sign
     return Totp.base32(Arrays.copyOf(hash(secret).value().toArray(), CODE_CHARS * 5 / Byte.SIZE));
   }
 
-  private static String shown(String code) {
+  private static String formatCode(String code) {
     return code.substring(0, CODE_CHARS / 2) + "-" + code.substring(CODE_CHARS / 2);
   }
 

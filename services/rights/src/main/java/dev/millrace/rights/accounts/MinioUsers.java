@@ -45,19 +45,19 @@ record MinioUsers(
   private static final int SECRET_BYTES = 20;
 
   void addTo(Handlers handlers) {
-    handlers.add(MinioUserOperations.GROUP, (caller, it) -> step(() -> group(caller, it)));
-    handlers.add(MinioUserOperations.USER, (caller, it) -> step(() -> user(caller, it)));
+    handlers.add(MinioUserOperations.GROUP, (caller, it) -> runImport(() -> group(caller, it)));
+    handlers.add(MinioUserOperations.USER, (caller, it) -> runImport(() -> user(caller, it)));
     handlers.add(
         MinioUserOperations.SERVICE_ACCOUNT,
-        (caller, it) -> step(() -> serviceAccount(caller, it)));
+        (caller, it) -> runImport(() -> serviceAccount(caller, it)));
     handlers.add(MinioUserOperations.LIST_KEYS, (_, _) -> importedKeys());
     handlers.add(MinioUserOperations.NAMES, (_, _) -> names());
     handlers.addAction(
-        MinioUserOperations.ADD_USER, (caller, it) -> step(() -> addUser(caller, it)));
+        MinioUserOperations.ADD_USER, (caller, it) -> runImport(() -> addUser(caller, it)));
     handlers.add(MinioUserOperations.ADD_KEY, this::addKey);
   }
 
-  private Imported step(Supplier<Imported> step) {
+  private Imported runImport(Supplier<Imported> step) {
     parts.records().requireFormat(FeatureFormat.INDEXES);
     return Records.retrying(step);
   }
@@ -97,7 +97,7 @@ record MinioUsers(
                 .map(row -> users.replacing(caller, row, account))
                 .orElseGet(() -> users.creating(caller, account)));
     changes.addAll(
-        keys.setting(
+        keys.changesToSetKey(
             caller,
             account,
             new ChosenKey(user.name(), user.secretKey(), new CreateKey(Optional.empty(), LABEL))));
@@ -142,7 +142,7 @@ record MinioUsers(
       changes.add(parts.audit().entry(caller, "change-user", account.name() + " enabled=true"));
     }
     changes.addAll(
-        keys.setting(
+        keys.changesToSetKey(
             caller,
             account,
             new ChosenKey(
@@ -199,7 +199,7 @@ record MinioUsers(
         sourceNames.stream()
             .map(name -> importedGroup(name).orElseThrow(() -> notImported("group", name)))
             .toList();
-    return groups.move(account.id(), before, after);
+    return groups.membershipChanges(account.id(), before, after);
   }
 
   private Imported serviceAccount(Caller caller, ServiceAccount key) {
@@ -208,7 +208,7 @@ record MinioUsers(
     if (!key.enabled() || lifetimeMillis.orElse(1L) <= 0) {
       keys.findPermanentKey(key.accessKey())
           .filter(MinioUsers::isImported)
-          .ifPresent(row -> parts.records().change(keys.revoking(caller, row)));
+          .ifPresent(row -> parts.records().change(keys.changesToRevokeKey(caller, row)));
       return new Imported(
           Optional.empty(),
           List.of("left out, because it " + (key.enabled() ? "has expired" : "is disabled")));
@@ -226,7 +226,7 @@ record MinioUsers(
     var terms = new CreateKey(Optional.empty(), label, lifetimeMillis, Optional.empty(), policy);
     List<RecordChange> changes =
         new ArrayList<>(
-            keys.setting(
+            keys.changesToSetKey(
                 caller, parent.value(), new ChosenKey(key.accessKey(), key.secretKey(), terms)));
     changes.add(Account.KIND.replace(parent, parent.value()));
     parts.records().change(changes);
@@ -256,7 +256,7 @@ record MinioUsers(
 
   private ImportedKeys importedKeys() {
     return new ImportedKeys(
-        parts.records().stream(StoredKey.LASTING, "")
+        parts.records().stream(StoredKey.PERMANENT, "")
             .filter(MinioUsers::isImported)
             .collect(Collectors.toMap(Row::key, row -> row.value().user())));
   }

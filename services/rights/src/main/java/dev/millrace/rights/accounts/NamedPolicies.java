@@ -99,7 +99,7 @@ record NamedPolicies(Records records, AccountLookup accountLookup, Audit audit, 
     records.all(KIND, "").forEach(row -> defined.put(row.key(), row.value()));
     defined.forEach((name, it) ->
         byNameAndText.put(
-            name, new LinkedHashMap<>(Map.of(it.translated, unheld(name, it.document)))));
+            name, new LinkedHashMap<>(Map.of(it.translated, withoutHolders(name, it.document)))));
     Map<String, String> holders = new LinkedHashMap<>();
     accountLookup.accounts().forEach(it -> holders.put(it.id(), it.name()));
     accountLookup
@@ -114,14 +114,14 @@ record NamedPolicies(Records records, AccountLookup accountLookup, Audit audit, 
             NamedPolicy policy =
                 byNameAndText
                     .computeIfAbsent(name, _ -> new LinkedHashMap<>())
-                    .computeIfAbsent(text(name, stored), text -> unheld(name, text));
+                    .computeIfAbsent(text(name, stored), text -> withoutHolders(name, text));
             (group ? policy.groups() : policy.users()).add(holder);
           });
     }
     return byNameAndText.values().stream().flatMap(it -> it.values().stream()).toList();
   }
 
-  private NamedPolicy unheld(String name, String document) {
+  private NamedPolicy withoutHolders(String name, String document) {
     List<String> leftOut = new ArrayList<>();
     var _ = rules.fromMinio(document, leftOut::add);
     return new NamedPolicy(name, document, new ArrayList<>(), new ArrayList<>(), leftOut);
@@ -129,7 +129,7 @@ record NamedPolicies(Records records, AccountLookup accountLookup, Audit audit, 
 
   private NamedPolicy set(Caller caller, SetPolicy request) {
     String name = request.name();
-    requireRoom(request);
+    checkNameAndLimits(request);
     rules.checkOfAccount(request.document());
     boolean imported = records.get(KIND, name).map(row -> row.value().imported).orElse(false);
     List<RecordChange> changes = new ArrayList<>();
@@ -144,7 +144,7 @@ record NamedPolicies(Records records, AccountLookup accountLookup, Audit audit, 
     return named(name).getFirst();
   }
 
-  private void requireRoom(SetPolicy request) {
+  private void checkNameAndLimits(SetPolicy request) {
     String name = request.name();
     if (!name.matches("[^\\p{Cntrl},/]{1,128}")) {
       throw failure(
@@ -170,10 +170,10 @@ record NamedPolicies(Records records, AccountLookup accountLookup, Audit audit, 
   /// because that would change other users' permissions.
   private Imported fromMinio(Caller caller, SetPolicy request) {
     String name = request.name();
-    requireRoom(request);
-    Definition wanted = translated(request.document(), true);
+    checkNameAndLimits(request);
+    Definition incoming = translated(request.document(), true);
     Optional<Definition> present = find(name);
-    if (present.filter(it -> it.translated.equals(wanted.translated)).isPresent()) {
+    if (present.filter(it -> it.translated.equals(incoming.translated)).isPresent()) {
       return new Imported(Optional.of(name), List.of());
     }
     if (present.filter(it -> !it.imported).isPresent()) {
@@ -187,7 +187,7 @@ record NamedPolicies(Records records, AccountLookup accountLookup, Audit audit, 
           Optional.empty(),
           List.of("it can't be attached until you import again after 'millrace upgrade finish'"));
     }
-    records.change(KIND.put(name, wanted), audit.entry(caller, "import-policy", name));
+    records.change(KIND.put(name, incoming), audit.entry(caller, "import-policy", name));
     return new Imported(Optional.of(name), List.of());
   }
 
@@ -233,7 +233,7 @@ record NamedPolicies(Records records, AccountLookup accountLookup, Audit audit, 
               row -> changes.add(KIND.replace(row, row.value())),
               () -> {
                 if (!BUILT_IN.containsKey(name)) {
-                  changes.add(KIND.create(name, onlyText(name)));
+                  changes.add(KIND.create(name, definitionFromHolders(name)));
                 }
               });
       String key =
@@ -255,7 +255,7 @@ record NamedPolicies(Records records, AccountLookup accountLookup, Audit audit, 
 
   /// Recovers a policy's definition from the accounts and groups to which it is attached, because
   /// release 0.3 stored policy texts only with them.
-  private Definition onlyText(String name) {
+  private Definition definitionFromHolders(String name) {
     List<NamedPolicy> found = named(name);
     if (found.size() > 1) {
       throw failure(

@@ -15,7 +15,7 @@ import java.util.function.BooleanSupplier;
 /// address. Each gateway counts independently. Thread-safe.
 public final class PasswordThrottle {
   /// The maximum number of counters. Beyond it, the least recently used one is dropped.
-  private static final int COUNTERS = 30_000;
+  private static final int MAX_COUNTERS = 30_000;
 
   private static final int NAME_CHARS = 64;
 
@@ -39,11 +39,11 @@ public final class PasswordThrottle {
   /// @return the result of `check`
   /// @throws MillraceException TOO_MANY_REQUESTS
   public boolean attempt(String name, String address, BooleanSupplier check) {
-    String brief = name.substring(0, Math.min(name.length(), NAME_CHARS));
+    String truncatedName = name.substring(0, Math.min(name.length(), NAME_CHARS));
     List<Counter> counters =
         List.of(
-            new Counter("pair " + address + " " + brief, 10, Duration.ofSeconds(30)),
-            new Counter("name " + brief, 50, Duration.ofSeconds(10)),
+            new Counter("pair " + address + " " + truncatedName, 10, Duration.ofSeconds(30)),
+            new Counter("name " + truncatedName, 50, Duration.ofSeconds(10)),
             new Counter("address " + address, 100, Duration.ofSeconds(3)));
     take(counters);
     boolean wrong = false;
@@ -74,7 +74,7 @@ public final class PasswordThrottle {
       long usedNanos = Math.max(0, fullAtNanos.getOrDefault(counter.key, now) - now);
       fullAtNanos.putLast(counter.key, now + usedNanos + counter.interval.toNanos());
     }
-    while (fullAtNanos.size() > COUNTERS) {
+    while (fullAtNanos.size() > MAX_COUNTERS) {
       fullAtNanos.pollFirstEntry();
     }
   }

@@ -17,19 +17,20 @@ import org.bouncycastle.crypto.params.Argon2Parameters;
 /// format. To bound memory, only a few hashes are computed concurrently, and only a few more may
 /// wait. Further calls fail with TOO_MANY_REQUESTS. Thread-safe.
 public final class Passwords {
-  public static final int FEWEST_CHARS = 8;
+  public static final int MIN_CHARS = 8;
   public static final int MAX_CHARS = 1024;
 
   private static final int MEMORY_KIB = 19 * 1024;
   private static final int PASSES = 2;
   private static final int SALT_BYTES = 16;
   private static final int HASH_BYTES = 32;
-  private static final int AT_ONCE = 2;
+  private static final int MAX_CONCURRENT = 2;
   private static final int MAX_WAITING = 16;
-  private static final String HEAD = "$argon2id$v=19$m=" + MEMORY_KIB + ",t=" + PASSES + ",p=1$";
+  private static final String PHC_PREFIX =
+      "$argon2id$v=19$m=" + MEMORY_KIB + ",t=" + PASSES + ",p=1$";
 
-  private final Semaphore admitted = new Semaphore(AT_ONCE + MAX_WAITING);
-  private final Semaphore running = new Semaphore(AT_ONCE, true);
+  private final Semaphore admitted = new Semaphore(MAX_CONCURRENT + MAX_WAITING);
+  private final Semaphore running = new Semaphore(MAX_CONCURRENT, true);
   private final SecureRandom random;
 
   public Passwords(SecureRandom random) {
@@ -40,9 +41,9 @@ public final class Passwords {
   ///
   /// @throws MillraceException INVALID_ARGUMENT when it is too short or too long
   String hashOfAccount(String password) {
-    if (password.codePointCount(0, password.length()) < FEWEST_CHARS) {
+    if (password.codePointCount(0, password.length()) < MIN_CHARS) {
       throw MillraceException.invalid(
-          "password: too short: use at least " + FEWEST_CHARS + " characters");
+          "password: too short: use at least " + MIN_CHARS + " characters");
     }
     return hash(password);
   }
@@ -65,7 +66,8 @@ public final class Passwords {
   public boolean matches(String password, Optional<String> hash) {
     byte[] salt =
         hash.map(text ->
-                Base64.getDecoder().decode(text.substring(HEAD.length(), text.lastIndexOf('$'))))
+                Base64.getDecoder()
+                    .decode(text.substring(PHC_PREFIX.length(), text.lastIndexOf('$'))))
             .orElseGet(() -> new byte[SALT_BYTES]);
     return password.length() <= MAX_CHARS
         && MessageDigest.isEqual(
@@ -98,6 +100,6 @@ public final class Passwords {
       admitted.release();
     }
     Base64.Encoder base64 = Base64.getEncoder().withoutPadding();
-    return HEAD + base64.encodeToString(salt) + "$" + base64.encodeToString(hash);
+    return PHC_PREFIX + base64.encodeToString(salt) + "$" + base64.encodeToString(hash);
   }
 }

@@ -16,10 +16,11 @@ import java.util.stream.Stream;
 
 /// Reads, validates and updates the full names and e-mail addresses of accounts.
 record Profiles(Records records, AccountLookup accountLookup, Users users) {
-  private static final int TEXT_CHARS = 254;
+  private static final int MAX_TEXT_CHARS = 254;
 
   /// Control characters, and characters that change the text direction.
-  private static final String HIDDEN = "\\p{Cc}\\p{Cs}\\uFEFF\\u202A-\\u202E\\u2066-\\u2069";
+  private static final String INVISIBLE_CHARS =
+      "\\p{Cc}\\p{Cs}\\uFEFF\\u202A-\\u202E\\u2066-\\u2069";
 
   void addTo(Handlers handlers) {
     handlers.add(
@@ -47,9 +48,9 @@ record Profiles(Records records, AccountLookup accountLookup, Users users) {
   /// Returns the account with the given fields updated. An empty string clears a field.
   static Account with(Account account, Optional<String> fullName, Optional<String> email) {
     if (Stream.concat(fullName.stream(), email.stream())
-        .anyMatch(text -> text.length() > TEXT_CHARS)) {
+        .anyMatch(text -> text.length() > MAX_TEXT_CHARS)) {
       throw MillraceException.invalid(
-          "full name or e-mail address: longer than " + TEXT_CHARS + " characters: shorten it");
+          "full name or e-mail address: longer than " + MAX_TEXT_CHARS + " characters: shorten it");
     }
     Optional<String> address = email.map(Profiles::clean).orElse(account.email());
     if (address.isPresent() && !address.get().matches("[^@ <>,;]+@[^@ <>,;]+")) {
@@ -64,10 +65,10 @@ record Profiles(Records records, AccountLookup accountLookup, Users users) {
 
   /// Normalizes text to one short line, or returns empty if nothing remains.
   static Optional<String> clean(String text) {
-    String cut = text.substring(0, Math.min(text.length(), TEXT_CHARS));
+    String cut = text.substring(0, Math.min(text.length(), MAX_TEXT_CHARS));
     return Optional.of(
             Normalizer.normalize(cut, Normalizer.Form.NFC)
-                .replaceAll("[\\p{Z}" + HIDDEN + "]+", " ")
+                .replaceAll("[\\p{Z}" + INVISIBLE_CHARS + "]+", " ")
                 .strip())
         .filter(line -> !line.isEmpty());
   }

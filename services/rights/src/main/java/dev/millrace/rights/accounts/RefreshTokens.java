@@ -22,11 +22,11 @@ import java.util.Optional;
 /// A provider may accept each token only once, so before a gateway uses a token, it claims it by
 /// writing the current time to its record.
 record RefreshTokens(Accounts.Parts parts, ExternalAccounts accounts, RedirectUris redirectUris) {
-  static final Duration PAUSE = Duration.ofMinutes(15);
+  static final Duration REFRESH_INTERVAL = Duration.ofMinutes(15);
 
   /// The minimum interval between refreshes when an administrator requests a check. It is longer
   /// than a request to the provider can take.
-  static final Duration MIN_PAUSE = Duration.ofMinutes(1);
+  static final Duration MIN_REFRESH_INTERVAL = Duration.ofMinutes(1);
 
   /// A refresh token, keyed by its account's id.
   ///
@@ -37,13 +37,13 @@ record RefreshTokens(Accounts.Parts parts, ExternalAccounts accounts, RedirectUr
   static final Kind<Stored> KIND =
       new Kind<>("refresh-token", Stored.class, Kind.Access.GRANTS).since(FeatureFormat.MOVES);
 
-  boolean wanted(StoredSettings.Loaded loaded) {
+  boolean isEnabled(StoredSettings.Loaded loaded) {
     return loaded.settings().text(SignInKey.OIDC_REFRESH_TOKENS).equals("on")
         && parts.records().inForce(FeatureFormat.MOVES);
   }
 
   void keep(StoredSettings.Loaded loaded, Account account, String token) {
-    if (wanted(loaded)) {
+    if (isEnabled(loaded)) {
       parts.records().change(KIND.put(account.id(), encrypted(clientOf(loaded), token, 0)));
     }
   }
@@ -64,8 +64,8 @@ record RefreshTokens(Accounts.Parts parts, ExternalAccounts accounts, RedirectUr
             .map(Row::value)
             .filter(it ->
                 it.active()
-                    && it.atProvider()
-                    && wanted(loaded)
+                    && it.usesOpenId()
+                    && isEnabled(loaded)
                     && stored.client().equals(clientOf(loaded)));
     long now = parts.clock().currentMillis();
     try {
@@ -74,7 +74,7 @@ record RefreshTokens(Accounts.Parts parts, ExternalAccounts accounts, RedirectUr
       } else if (Math.abs(now - stored.usedMillis()) >= pause.toMillis()) {
         var claimed = new Stored(stored.client(), stored.token(), now);
         parts.records().change(KIND.replace(row, claimed));
-        ask(loaded, owner.get(), claimed);
+        refreshAtProvider(loaded, owner.get(), claimed);
       }
     } catch (MillraceException e) {
       // A conflict is harmless: another gateway claimed the token first, or the person has signed
@@ -102,7 +102,7 @@ record RefreshTokens(Accounts.Parts parts, ExternalAccounts accounts, RedirectUr
     });
   }
 
-  private void ask(StoredSettings.Loaded loaded, Account account, Stored claimed) {
+  private void refreshAtProvider(StoredSettings.Loaded loaded, Account account, Stored claimed) {
     ExternalLink link = account.external().orElseThrow();
     OpenIdProvider.RefreshResult refreshResult =
         loaded
@@ -126,7 +126,7 @@ record RefreshTokens(Accounts.Parts parts, ExternalAccounts accounts, RedirectUr
         .person()
         .filter(it -> !it.thin() && it.subjects().contains(link.subject()))
         .ifPresent(
-            it -> accounts.followRefresh(link, it.person(), loaded.settings().openIdGroups()));
+            it -> accounts.syncFromRefresh(link, it.person(), loaded.settings().openIdGroups()));
   }
 
   private Optional<Row<Stored>> unchanged(Account account, Stored claimed) {

@@ -21,9 +21,9 @@ public final class RevokedKeys {
   private RevokedKeys() {}
 
   /// Records all permanent keys of a restored catalog, before they are deleted.
-  public static void note(Catalog restored) {
+  public static void recordAll(Catalog restored) {
     var records = new Records(restored);
-    records.stream(StoredKey.LASTING, "")
+    records.stream(StoredKey.PERMANENT, "")
         .forEach(row ->
             records.change(
                 KIND.put(row.value().account() + "/" + row.key(), AccessKeys.view(row))));

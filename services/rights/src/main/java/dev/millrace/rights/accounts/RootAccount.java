@@ -25,12 +25,12 @@ record RootAccount(
   private static final String LABEL = "MILLRACE_ROOT_USER";
 
   /// Implements [Accounts#setRoot].
-  User set(String id, String secret, boolean signsIn) {
+  User set(String id, String secret, boolean useSecretAsPassword) {
     parts.records().requireFormat(FeatureFormat.INDEXES);
-    return accountLookup.view(Records.retrying(() -> apply(id, secret, signsIn)));
+    return accountLookup.view(Records.retrying(() -> apply(id, secret, useSecretAsPassword)));
   }
 
-  private Account apply(String id, String secret, boolean signsIn) {
+  private Account apply(String id, String secret, boolean useSecretAsPassword) {
     String name = AdaptedNames.of(id).getFirst();
     Optional<Row<Account>> row = keys.administratorWith(id).or(() -> accountLookup.find(name));
     Account account =
@@ -42,16 +42,16 @@ record RootAccount(
               .formatted(name));
     }
     var key = new ChosenKey(id, secret, new CreateKey(Optional.empty(), LABEL));
-    List<RecordChange> changes = new ArrayList<>(keys.setting(Caller.HOME, account, key));
+    List<RecordChange> changes = new ArrayList<>(keys.changesToSetKey(Caller.HOME, account, key));
     if (changes.isEmpty()) {
       return account;
     }
     for (Row<StoredKey> earlier : rootKeys(parts.records())) {
       serviceAccounts(earlier.value())
           .filter(it -> !it.key().equals(id))
-          .forEach(it -> changes.addAll(keys.revoking(Caller.HOME, it)));
+          .forEach(it -> changes.addAll(keys.changesToRevokeKey(Caller.HOME, it)));
       if (!earlier.key().equals(id)) {
-        changes.addAll(keys.revoking(Caller.HOME, earlier));
+        changes.addAll(keys.changesToRevokeKey(Caller.HOME, earlier));
       }
       if (earlier.value().account().equals(account.id())) {
         account = withoutPasswordOf(earlier, account);
@@ -65,7 +65,7 @@ record RootAccount(
                         Caller.HOME, other, withoutPasswordOf(earlier, other.value()))));
       }
     }
-    if (signsIn && account.passwordHash().isEmpty() && account.external().isEmpty()) {
+    if (useSecretAsPassword && account.passwordHash().isEmpty() && account.external().isEmpty()) {
       account = account.withPassword(Optional.of(parts.passwords().hashOfAccount(secret)));
     }
     if (row.isEmpty()) {
@@ -75,7 +75,7 @@ record RootAccount(
       // re-enabled.
       changes.addAll(users.replacing(Caller.HOME, row.get(), account));
     }
-    changes.add(SetupLink.close());
+    changes.add(SetupLink.invalidateLink());
     parts.records().change(changes);
     return account;
   }
@@ -100,13 +100,13 @@ record RootAccount(
   /// The valid service accounts of a root key. Expired ones are omitted, because storing the new
   /// root key may delete them too.
   private Stream<Row<StoredKey>> serviceAccounts(StoredKey root) {
-    return parts.records().stream(StoredKey.LASTING, "")
+    return parts.records().stream(StoredKey.PERMANENT, "")
         .filter(row -> row.value().account().equals(root.account()) && keys.valid(row.value()))
         .filter(row -> row.value().parent().isPresent() || MinioUsers.isImported(row));
   }
 
   private static List<Row<StoredKey>> rootKeys(Records records) {
-    return records.stream(StoredKey.LASTING, "")
+    return records.stream(StoredKey.PERMANENT, "")
         .filter(row -> row.value().chosen().isPresent() && row.value().label().equals(LABEL))
         .toList();
   }

@@ -29,7 +29,7 @@ record SecondFactor(
     long usedStep,
     int failures,
     long failedMillis) {
-  private static final int FREE_FAILURES = 5;
+  private static final int FAILURES_BEFORE_WAIT = 5;
   private static final long FIRST_WAIT_MILLIS = 30_000;
 
   /// After five wrong codes, the user must wait 30 seconds, and the wait doubles with each further
@@ -49,10 +49,10 @@ record SecondFactor(
   /// 0 if the code was correct.
   ///
   /// @throws MillraceException TOO_MANY_REQUESTS
-  SecondFactor after(String code, MasterKeys keys, long nowMillis) {
-    if (failures >= FREE_FAILURES) {
+  SecondFactor afterAttempt(String code, MasterKeys keys, long nowMillis) {
+    if (failures >= FAILURES_BEFORE_WAIT) {
       long waitMillis =
-          (FIRST_WAIT_MILLIS << Math.min(failures - FREE_FAILURES, MAX_DOUBLINGS))
+          (FIRST_WAIT_MILLIS << Math.min(failures - FAILURES_BEFORE_WAIT, MAX_DOUBLINGS))
               - Math.abs(nowMillis - failedMillis);
       if (waitMillis > 0) {
         throw new MillraceException(
@@ -63,10 +63,11 @@ record SecondFactor(
       }
     }
     OptionalLong step = Totp.verify(secret.decrypt(keys), plain(code), nowMillis, usedStep);
-    List<String> left = new ArrayList<>(recoveryHashes);
-    return step.isPresent() || left.remove(hash(code))
-        ? new SecondFactor(secret, confirmed, left, step.orElse(usedStep), 0, 0)
-        : new SecondFactor(secret, confirmed, left, usedStep, failures + 1, nowMillis);
+    List<String> unusedRecoveryHashes = new ArrayList<>(recoveryHashes);
+    return step.isPresent() || unusedRecoveryHashes.remove(hash(code))
+        ? new SecondFactor(secret, confirmed, unusedRecoveryHashes, step.orElse(usedStep), 0, 0)
+        : new SecondFactor(
+            secret, confirmed, unusedRecoveryHashes, usedStep, failures + 1, nowMillis);
   }
 
   private static String hash(String recoveryCode) {

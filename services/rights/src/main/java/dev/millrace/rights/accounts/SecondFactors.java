@@ -31,7 +31,9 @@ record SecondFactors(
         SignInOperations.REMOVE_SECOND_FACTOR,
         (caller, request) -> {
           signIn.requireCode(
-              signIn.own(caller, request.password()), request.code(), caller.address());
+              signIn.requireOwnPassword(caller, request.password()),
+              request.code(),
+              caller.address());
           var _ = remove(caller, caller.name());
         });
     handlers.add(
@@ -75,12 +77,12 @@ record SecondFactors(
 
   private Account change(Account verified, Caller caller, String action, SecondFactor factor) {
     return users.update(
-        SignIn.claimed(verified.name(), caller.address()),
+        SignIn.auditCaller(verified.name(), caller.address()),
         verified.name(),
         action,
         verified.name(),
         it -> {
-          if (!it.signsInLike(verified)) {
+          if (!it.hasSameSignInAs(verified)) {
             throw SignIn.refusal();
           }
           return it.withSecondFactor(Optional.of(factor));

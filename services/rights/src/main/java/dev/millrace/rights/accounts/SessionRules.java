@@ -23,7 +23,7 @@ record SessionRules(Supplier<SignInSettings> settings) {
   /// Returns the time at which a session expires even if it is never idle.
   long latestEndMillis(Account account, long createdMillis) {
     long lifetimeMillis = LIFETIME.toMillis();
-    if (account.atProvider()) {
+    if (account.usesOpenId()) {
       // An OpenID account is suspended after a period without sign-ins. Limit sessions to half of
       // it, so that a user who works every day signs in again in time.
       lifetimeMillis =
@@ -41,7 +41,7 @@ record SessionRules(Supplier<SignInSettings> settings) {
   }
 
   boolean lacksSecondFactor(Account account) {
-    return !account.atProvider()
+    return !account.usesOpenId()
         && !account.hasSecondFactor()
         && settings.get().demandsSecondFactor(account.role() == Role.ADMINISTRATOR);
   }

@@ -50,7 +50,7 @@ final class SetupLink {
   }
 
   /// Returns the change that invalidates the link.
-  static RecordChange close() {
+  static RecordChange invalidateLink() {
     return KIND.delete(KEY);
   }
 

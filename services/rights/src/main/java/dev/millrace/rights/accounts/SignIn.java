@@ -78,7 +78,7 @@ final class SignIn {
     // without it.
     return known.flatMap(Account::passwordHash).isEmpty() && external.hasDirectory()
         ? external.byPassword(typed, known, password, address)
-        : local(typed, password, address);
+        : verifyLocal(typed, password, address);
   }
 
   /// Begins a session, unless the account was disabled or got another password in the meantime.
@@ -88,7 +88,7 @@ final class SignIn {
       List<RecordChange> changes = new ArrayList<>();
       changes.add(Account.KIND.replace(row, row.value().signedInAt(parts.clock().currentMillis())));
       changes.add(
-          parts.audit().entry(claimed(verified.name(), address), "sign-in", verified.name()));
+          parts.audit().entry(auditCaller(verified.name(), address), "sign-in", verified.name()));
       Issued issued = credentials.beginSession(verified, label, address, changes);
       parts.records().change(changes);
       return issued;
@@ -107,7 +107,7 @@ final class SignIn {
               row.value()
                   .secondFactor()
                   .orElseThrow(SignIn::wrongCode)
-                  .after(code, parts.keys(), parts.clock().currentMillis());
+                  .afterAttempt(code, parts.keys(), parts.clock().currentMillis());
           parts
               .records()
               .change(Account.KIND.replace(row, row.value().withSecondFactor(Optional.of(tried))));
@@ -116,7 +116,7 @@ final class SignIn {
     if (next.failures() > 0) {
       parts
           .audit()
-          .record(claimed(verified.name(), address), "second-factor-failed", verified.name());
+          .record(auditCaller(verified.name(), address), "second-factor-failed", verified.name());
       throw wrongCode();
     }
     return next;
@@ -126,13 +126,13 @@ final class SignIn {
     return parts
         .records()
         .get(Account.KIND, verified.id())
-        .filter(row -> row.value().active() && row.value().signsInLike(verified))
+        .filter(row -> row.value().active() && row.value().hasSameSignInAs(verified))
         .orElseThrow(SignIn::refusal);
   }
 
   private void changePassword(Caller caller, ChangePassword request) {
     accountLookup.find(caller.name()).map(Row::value).ifPresent(Users::requireLocal);
-    Account account = own(caller, request.password());
+    Account account = requireOwnPassword(caller, request.password());
     Optional<String> hash = Optional.of(parts.passwords().hashOfAccount(request.newPassword()));
     var _ =
         users.update(
@@ -149,7 +149,7 @@ final class SignIn {
   }
 
   /// Returns the caller's own account after checking its password. Throws if the password is wrong.
-  Account own(Caller caller, String password) {
+  Account requireOwnPassword(Caller caller, String password) {
     return verified(caller.name(), password, caller.address())
         .filter(it -> it.id().equals(caller.id()))
         .orElseThrow(() ->
@@ -160,13 +160,13 @@ final class SignIn {
 
   /// Returns the local account if it is enabled and has this password. An unknown name takes just
   /// as long to check, so timing doesn't reveal which accounts exist.
-  private Optional<Account> local(String typed, String password, String address) {
+  private Optional<Account> verifyLocal(String typed, String password, String address) {
     Optional<Account> known = accountLookup.bySignInName(typed);
     Optional<String> hash = known.filter(Account::enabled).flatMap(Account::passwordHash);
-    String counted = known.map(Account::name).orElse(Profiles.folded(typed));
+    String throttleKey = known.map(Account::name).orElse(Profiles.folded(typed));
     if (parts
         .throttle()
-        .attempt(counted, address, () -> parts.passwords().matches(password, hash))) {
+        .attempt(throttleKey, address, () -> parts.passwords().matches(password, hash))) {
       return known;
     }
     logFailure(parts.audit(), known.map(Account::name), address);
@@ -177,11 +177,11 @@ final class SignIn {
   /// into the wrong field.
   static void logFailure(Audit audit, Optional<String> known, String address) {
     String shown = known.orElse("(unknown)");
-    audit.record(claimed(shown, address), "sign-in-failed", shown);
+    audit.record(auditCaller(shown, address), "sign-in-failed", shown);
   }
 
   /// Creates a caller without permissions, which only supplies a name for the audit log.
-  static Caller claimed(String name, String address) {
+  static Caller auditCaller(String name, String address) {
     return new Caller("", name, Role.USER, false, List.of(), address);
   }
 

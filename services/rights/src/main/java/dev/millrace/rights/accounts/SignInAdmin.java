@@ -52,26 +52,27 @@ record SignInAdmin(
     handlers.add(
         SignInAdminOperations.CHECK,
         (_, _) -> {
-          departures.run(RefreshTokens.MIN_PAUSE);
+          departures.run(RefreshTokens.MIN_REFRESH_INTERVAL);
           return state();
         });
   }
 
-  /// Implements [Accounts#keepSignIn]. Stores the sign-in settings from this node's configuration
-  /// file, retrying in the background if necessary, and starts the periodic check for users who
-  /// have left the company.
-  Registration start(String node, Map<String, String> file, Duties duties) {
-    var adopted = new AtomicBoolean(!file.isEmpty() && adopt(node, file));
+  /// Implements [Accounts#startSignInChecks]. Stores the sign-in settings from this node's
+  /// configuration file, retrying in the background if necessary, and starts the periodic check for
+  /// users who have left the company.
+  Registration start(String node, Map<String, String> fileSettings, Duties duties) {
+    var adopted = new AtomicBoolean(!fileSettings.isEmpty() && adopt(node, fileSettings));
     return Registration.of(
-        duties.start(Duty.SIGN_IN_SETTINGS, () -> adopted.set(adopted.get() || adopt(node, file))),
+        duties.start(
+            Duty.SIGN_IN_SETTINGS, () -> adopted.set(adopted.get() || adopt(node, fileSettings))),
         duties.start(Duty.DEPARTURES, departures::runWhenDue));
   }
 
   /// Stores the sign-in settings from a node's configuration file in the catalog. Returns false if
   /// the catalog can't accept them yet, for example before an upgrade is finished.
-  private boolean adopt(String node, Map<String, String> file) {
+  private boolean adopt(String node, Map<String, String> fileSettings) {
     try {
-      if (settings.adopt(node, file)) {
+      if (settings.adopt(node, fileSettings)) {
         apply(Caller.HOME);
       }
       return true;
@@ -111,6 +112,6 @@ record SignInAdmin(
         key.multiline(),
         key.choices(),
         key.label(),
-        key.sentence());
+        key.helpText());
   }
 }

@@ -43,7 +43,7 @@ final class SignInProbe {
       attempt(() -> tryProvider(redirectUri));
     }
     if (findings.isEmpty()) {
-      note(false, "company sign-in: not set up: set ldap.url or oidc.issuer");
+      addFinding(false, "company sign-in: not set up: set ldap.url or oidc.issuer");
     } else if (accounts.stream().noneMatch(Account::localAdministrator)) {
       findings.add(
           new SignInFinding(
@@ -58,15 +58,15 @@ final class SignInProbe {
     try (var ldap = new LdapDirectory(new LdapConnector(settings), clock)) {
       ldap.requirePeople();
       ldap.requireReadable();
-      note(true, "connected to " + ldap.describe());
-      ldap.warnings().forEach(warning -> note(false, warning));
+      addFinding(true, "connected to " + ldap.describe());
+      ldap.warnings().forEach(warning -> addFinding(false, warning));
       noteAudience(settings.ldapGroups(), "everyone in the directory");
       user.ifPresent(name ->
           ldap.byName(name)
               .ifPresentOrElse(
                   this::describe,
                   () ->
-                      note(
+                      addFinding(
                           false,
                           "'"
                               + Text.printable(name)
@@ -78,7 +78,7 @@ final class SignInProbe {
     GroupRules rules = settings.ldapGroups();
     ExternalPerson person = found.person();
     if (!rules.admits(person)) {
-      note(
+      addFinding(
           false,
           found.dn()
               + (person.enabled()
@@ -87,7 +87,7 @@ final class SignInProbe {
       return;
     }
     List<String> groups = rules.localGroups(person);
-    note(
+    addFinding(
         true,
         "%s may sign in as %s, and joins %s"
             .formatted(
@@ -99,7 +99,7 @@ final class SignInProbe {
   private void tryProvider(String redirectUri) {
     var provider = new OpenIdProvider(settings, clock);
     provider.check(redirectUri);
-    note(
+    addFinding(
         true,
         "the provider "
             + provider.issuer()
@@ -112,7 +112,7 @@ final class SignInProbe {
         .map(ExternalLink::issuer)
         .distinct()
         .forEach(old ->
-            note(
+            addFinding(
                 false,
                 "issuer %s: accounts are still linked to it: if only its address has changed, run 'millrace sign-in move-issuer %s'; otherwise link or disable them"
                     .formatted(old, old)));
@@ -123,18 +123,19 @@ final class SignInProbe {
         Stream.concat(rules.users().stream(), rules.administrators().stream())
             .distinct()
             .collect(Collectors.joining("; "));
-    note(true, (rules.users().isEmpty() ? everyone : "members of " + groups) + " may sign in");
+    addFinding(
+        true, (rules.users().isEmpty() ? everyone : "members of " + groups) + " may sign in");
   }
 
   private void attempt(Runnable step) {
     try {
       step.run();
     } catch (MillraceException e) {
-      note(false, String.valueOf(e.getMessage()));
+      addFinding(false, String.valueOf(e.getMessage()));
     }
   }
 
-  private void note(boolean ok, String text) {
+  private void addFinding(boolean ok, String text) {
     findings.add(new SignInFinding(ok, text));
   }
 }

@@ -40,7 +40,7 @@ record StoredKey(
     Optional<String> policy,
     Optional<EncryptedSecret> chosen,
     Optional<Parent> parent) {
-  static final Kind<StoredKey> LASTING =
+  static final Kind<StoredKey> PERMANENT =
       new Kind<>("access-key", StoredKey.class, Kind.Access.GRANTS);
   static final Kind<StoredKey> TEMPORARY =
       new Kind<>("temporary-key", StoredKey.class, Kind.Access.GRANTS).since(FeatureFormat.INDEXES);

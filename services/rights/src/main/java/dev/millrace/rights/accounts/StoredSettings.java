@@ -27,7 +27,7 @@ final class StoredSettings {
   private static final String KEY = "settings";
 
   /// Maps each secret setting to the setting that names the server it is sent to.
-  private static final Map<SignInKey, SignInKey> RECEIVERS =
+  private static final Map<SignInKey, SignInKey> SERVER_OF_SECRET =
       Map.of(
           SignInKey.LDAP_BIND_PASSWORD,
           SignInKey.LDAP_URL,
@@ -36,7 +36,7 @@ final class StoredSettings {
 
   /// Settings that older nodes can't read, so they may be changed only after the cluster has been
   /// upgraded.
-  private static final List<SignInKey> SINCE_MOVES =
+  private static final List<SignInKey> NEWER_SETTINGS =
       List.of(SignInKey.OIDC_SUBJECT_CLAIM, SignInKey.OIDC_REFRESH_TOKENS);
 
   /// The values that differ from their defaults, keyed by setting path.
@@ -98,7 +98,7 @@ final class StoredSettings {
   /// otherwise a stored secret, which nobody may read, could be sent to a new server.
   static SignInSettings changed(SignInSettings before, Map<String, String> changes) {
     SignInSettings after = before.with(changes);
-    RECEIVERS.forEach((secret, server) -> {
+    SERVER_OF_SECRET.forEach((secret, server) -> {
       if (after.has(secret)
           && after.has(server)
           && !after.text(server).equals(before.text(server))
@@ -148,7 +148,7 @@ final class StoredSettings {
     if (paths.isEmpty() && nodes.equals(before.nodes())) {
       return false;
     }
-    if (!Collections.disjoint(after.changed().keySet(), SINCE_MOVES)) {
+    if (!Collections.disjoint(after.changed().keySet(), NEWER_SETTINGS)) {
       parts.records().requireFormat(FeatureFormat.MOVES);
     }
     var stored = new Stored(new TreeMap<>(), new TreeMap<>(), nodes);

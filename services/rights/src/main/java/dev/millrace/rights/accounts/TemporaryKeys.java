@@ -19,7 +19,7 @@ import java.util.regex.Pattern;
 final class TemporaryKeys {
   static final Pattern ID = Pattern.compile("MT[0-9A-F]{28}");
 
-  private static final int DELETED_AT_ONCE = 20;
+  private static final int MAX_DELETED_PER_ISSUE = 20;
 
   private final Accounts.Parts parts;
   private final Records records;
@@ -50,7 +50,10 @@ final class TemporaryKeys {
     long end = key.expiresMillis().orElseThrow();
     String id = "MT%012X%016X".formatted(end, parts.random().nextLong());
     List<RecordChange> changes = new ArrayList<>();
-    records.list(StoredKey.TEMPORARY, "", Optional.empty(), DELETED_AT_ONCE).entries().stream()
+    records
+        .list(StoredKey.TEMPORARY, "", Optional.empty(), MAX_DELETED_PER_ISSUE)
+        .entries()
+        .stream()
         .filter(row -> row.value().expired(key.createdMillis()))
         .forEach(row -> changes.add(StoredKey.TEMPORARY.delete(row.key())));
     changes.add(StoredKey.TEMPORARY.create(id, key));
@@ -66,7 +69,7 @@ final class TemporaryKeys {
 
   private StoredKey.Parent parent(Account account, String id) {
     return records
-        .get(StoredKey.LASTING, id)
+        .get(StoredKey.PERMANENT, id)
         .map(Row::value)
         .filter(key -> !key.limited() && key.account().equals(account.id()))
         .map(key -> new StoredKey.Parent(id, key.createdMillis()))

@@ -65,8 +65,8 @@ final class Users {
   /// Creates an account and a bucket with the same name. If that bucket already exists, it may
   /// contain other users' files, so the account gets no permissions on it.
   ///
-  /// @param with additional changes to commit together with the account
-  Account add(Caller caller, AddUser request, List<RecordChange> with) {
+  /// @param otherChanges additional changes to commit together with the account
+  Account add(Caller caller, AddUser request, List<RecordChange> otherChanges) {
     String name = AccountLookup.checkedName("account", request.name());
     Account account =
         Profiles.with(blank(name), request.fullName(), request.email())
@@ -75,7 +75,7 @@ final class Users {
     if (account.fullName().isPresent() || account.email().isPresent()) {
       records.requireFormat(FeatureFormat.INDEXES);
     }
-    return create(caller, account, with);
+    return create(caller, account, otherChanges);
   }
 
   /// Returns an account with a new id, without storing it.
@@ -85,13 +85,13 @@ final class Users {
 
   /// Stores a new account together with other changes. Fails with RECORD_EXISTS if its name is
   /// taken, or its alias (its e-mail address or external identity) belongs to another account.
-  Account create(Caller caller, Account account, List<RecordChange> with) {
+  Account create(Caller caller, Account account, List<RecordChange> otherChanges) {
     String name = account.name();
-    List<RecordChange> changes = new ArrayList<>(with);
+    List<RecordChange> changes = new ArrayList<>(otherChanges);
     changes.addAll(creating(caller, account));
     changes.addAll(claimAlias(account));
-    if (with.isEmpty() && account.role() == Role.ADMINISTRATOR) {
-      changes.add(SetupLink.close());
+    if (otherChanges.isEmpty() && account.role() == Role.ADMINISTRATOR) {
+      changes.add(SetupLink.invalidateLink());
     }
     try {
       records.change(changes);
@@ -130,7 +130,7 @@ final class Users {
               .formatted(account.name(), e.getMessage()),
           e);
     }
-    new StoredQuotas(parts.catalog()).noteMaker(bucket.name(), account.id());
+    new StoredQuotas(parts.catalog()).recordCreator(bucket.name(), account.id());
     return grantAll(caller, account.name(), bucket);
   }
 
@@ -147,7 +147,7 @@ final class Users {
 
   private User change(Caller caller, ChangeUser request) {
     if (request.role().equals(Optional.of(Role.USER)) || !request.enabled().orElse(true)) {
-      refuseOwn(caller, request.name());
+      refuseOwnAccount(caller, request.name());
     }
     String subject =
         request.name()
@@ -212,7 +212,7 @@ final class Users {
       List<RecordChange> changes = new ArrayList<>(replacing(caller, row, next));
       changes.add(parts.audit().entry(caller, action, subject));
       if (next.role() == Role.ADMINISTRATOR) {
-        changes.add(SetupLink.close());
+        changes.add(SetupLink.invalidateLink());
       }
       records.change(changes);
       return next;
@@ -228,7 +228,7 @@ final class Users {
       row.value().alias().map(Account.Name.ALIAS::delete).ifPresent(changes::add);
       changes.addAll(claimAlias(next));
     }
-    if (!next.active() || !next.signsInLike(row.value())) {
+    if (!next.active() || !next.hasSameSignInAs(row.value())) {
       changes.addAll(credentials.endSessions(next, caller.credential()));
       changes.add(Invitations.KIND.delete(next.id()));
       changes.add(RefreshTokens.KIND.delete(next.id()));
@@ -268,7 +268,7 @@ final class Users {
   }
 
   private void remove(Caller caller, String name) {
-    refuseOwn(caller, name);
+    refuseOwnAccount(caller, name);
     Records.retry(() -> {
       Row<Account> row = accountLookup.account(name);
       List<RecordChange> changes = new ArrayList<>(credentials.endAll(row.value()));
@@ -288,7 +288,7 @@ final class Users {
 
   /// Refuses to demote, disable or remove the caller's own account. This keeps the last
   /// administrator from locking everyone out of the console.
-  private static void refuseOwn(Caller caller, String name) {
+  private static void refuseOwnAccount(Caller caller, String name) {
     if (caller.name().equals(name)) {
       throw MillraceException.invalid(
           "account '"

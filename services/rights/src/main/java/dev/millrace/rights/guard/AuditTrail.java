@@ -23,23 +23,23 @@ record AuditTrail(Caller caller, Audit audit, StoredQuotas quotas) {
 
   /// Records the creation of a bucket, and charges the bucket to its creator's quota.
   void madeBucket(BucketName name) {
-    administered("make-bucket", name.value());
+    recordAdminAction("make-bucket", name.value());
     if (!caller.home()) {
-      quotas.noteMaker(name, caller.id());
+      quotas.recordCreator(name, caller.id());
     }
   }
 
   /// Records an administrative change to buckets, machines or their keys.
-  void administered(String action, String subject) {
+  void recordAdminAction(String action, String subject) {
     audit.record(caller, action, subject);
   }
 
   /// Records an action on files or jobs.
-  void worked(String action, Object subject) {
+  void recordAction(String action, Object subject) {
     audit.record(caller, action, subject.toString());
   }
 
-  void worked(Event event) {
+  void recordAction(Event event) {
     audit.record(caller, event);
   }
 
@@ -47,7 +47,7 @@ record AuditTrail(Caller caller, Audit audit, StoredQuotas quotas) {
   /// because they disclose nothing to anyone, and a large upload would flood the log.
   void stored(ObjectInfo version) {
     if (!caller.home()) {
-      worked("put", version.ref());
+      recordAction("put", version.ref());
     }
   }
 
@@ -57,7 +57,7 @@ record AuditTrail(Caller caller, Audit audit, StoredQuotas quotas) {
   }
 
   void downloaded(ObjectInfo version) {
-    worked(Event.download(version.ref(), version.producer()));
+    recordAction(Event.download(version.ref(), version.producer()));
   }
 
   void refused(Right right, BucketName bucket, String key) {
@@ -66,7 +66,7 @@ record AuditTrail(Caller caller, Audit audit, StoredQuotas quotas) {
 
   /// Wraps an open object so that a download is recorded when its bytes are requested. Merely
   /// opening it doesn't count.
-  OpenObject watched(OpenObject object) {
+  OpenObject auditingDownloads(OpenObject object) {
     return new OpenObject() {
       @Override
       public ObjectInfo info() {

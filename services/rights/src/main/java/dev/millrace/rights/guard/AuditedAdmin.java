@@ -33,14 +33,14 @@ final class AuditedAdmin implements Admin {
   @Override
   public DiskInfo addDisk(String path) {
     DiskInfo disk = admin.addDisk(path);
-    trail.administered("add-disk", disk.path());
+    trail.recordAdminAction("add-disk", disk.path());
     return disk;
   }
 
   @Override
   public void removeDisk(String path) {
     admin.removeDisk(path);
-    trail.administered("remove-disk", path);
+    trail.recordAdminAction("remove-disk", path);
   }
 
   @Override
@@ -51,7 +51,7 @@ final class AuditedAdmin implements Admin {
   @Override
   public KeyRotation rotateKey() {
     KeyRotation rotation = admin.rotateKey();
-    trail.administered("rotate-key", "master key " + rotation.masterKeyNumber());
+    trail.recordAdminAction("rotate-key", "master key " + rotation.masterKeyNumber());
     return rotation;
   }
 
@@ -78,6 +78,6 @@ final class AuditedAdmin implements Admin {
   @Override
   public void acceptSandboxLevel(SandboxLevel level) {
     admin.acceptSandboxLevel(level);
-    trail.administered("accept-sandbox-level", level.label());
+    trail.recordAdminAction("accept-sandbox-level", level.label());
   }
 }

@@ -38,7 +38,7 @@ final class AuditedCluster implements ClusterAdmin {
   @Override
   public String createToken(Set<Role> roles, int uses, Duration lifetime) {
     String token = cluster.createToken(roles, uses, lifetime);
-    trail.administered("add-join-token", "for " + roles.stream().sorted().toList());
+    trail.recordAdminAction("add-join-token", "for " + roles.stream().sorted().toList());
     return token;
   }
 
@@ -50,13 +50,13 @@ final class AuditedCluster implements ClusterAdmin {
   @Override
   public void revokeToken(String id) {
     cluster.revokeToken(id);
-    trail.administered("revoke-join-token", id);
+    trail.recordAdminAction("revoke-join-token", id);
   }
 
   @Override
   public IssuedKey issueClientKey(String name, Set<ClientRight> rights) {
     IssuedKey key = cluster.issueClientKey(name, rights);
-    trail.administered("add-client-key", name + " " + ClientRight.names(rights));
+    trail.recordAdminAction("add-client-key", name + " " + ClientRight.names(rights));
     return key;
   }
 
@@ -68,38 +68,38 @@ final class AuditedCluster implements ClusterAdmin {
   @Override
   public void revokeClientKey(String id) {
     cluster.revokeClientKey(id);
-    trail.administered("revoke-client-key", id);
+    trail.recordAdminAction("revoke-client-key", id);
   }
 
   @Override
   public void addMasters(List<NodeId> nodes) {
     cluster.addMasters(nodes);
-    nodes.forEach(node -> trail.administered("add-master", "node " + node));
+    nodes.forEach(node -> trail.recordAdminAction("add-master", "node " + node));
   }
 
   @Override
   public void removeMaster(NodeId node) {
     cluster.removeMaster(node);
-    trail.administered("remove-master", "node " + node);
+    trail.recordAdminAction("remove-master", "node " + node);
   }
 
   @Override
   public void drain(NodeId node) {
     cluster.drain(node);
-    trail.administered("drain", "node " + node);
+    trail.recordAdminAction("drain", "node " + node);
   }
 
   @Override
   public void remove(NodeId node, Removal removal) {
     cluster.remove(node, removal);
-    trail.administered(
+    trail.recordAdminAction(
         "remove-node", "node " + node + " " + removal.name().toLowerCase(Locale.ROOT));
   }
 
   @Override
   public Bucket setPolicy(BucketName bucket, StoragePolicy policy, boolean fullWrites) {
     Bucket changed = cluster.setPolicy(bucket, policy, fullWrites);
-    trail.administered("set-policy", bucket + " " + policy);
+    trail.recordAdminAction("set-policy", bucket + " " + policy);
     return changed;
   }
 
@@ -116,7 +116,7 @@ final class AuditedCluster implements ClusterAdmin {
   @Override
   public int finishUpgrade() {
     int format = cluster.finishUpgrade();
-    trail.administered("finish-upgrade", "format " + format);
+    trail.recordAdminAction("finish-upgrade", "format " + format);
     return format;
   }
 }

@@ -47,7 +47,7 @@ final class AuditedFiles implements Files {
   @Override
   public void deleteBucket(BucketName name) {
     files.deleteBucket(name);
-    trail.administered("remove-bucket", name.value());
+    trail.recordAdminAction("remove-bucket", name.value());
   }
 
   @Override
@@ -79,22 +79,22 @@ final class AuditedFiles implements Files {
 
   @Override
   public OpenObject open(ObjectRef ref, ByteRange range) {
-    return trail.watched(files.open(ref, range));
+    return trail.auditingDownloads(files.open(ref, range));
   }
 
   @Override
   public OpenObject openPart(ObjectRef version, ByteRange range) {
-    return trail.watched(files.openPart(version, range));
+    return trail.auditingDownloads(files.openPart(version, range));
   }
 
   @Override
   public OpenObject openChosen(ObjectRef ref, Function<ObjectInfo, ByteRange> choice) {
-    return trail.watched(files.openChosen(ref, choice));
+    return trail.auditingDownloads(files.openChosen(ref, choice));
   }
 
   @Override
   public OpenObject openWithStats(ObjectRef ref, ByteRange range) {
-    return trail.watched(files.openWithStats(ref, range));
+    return trail.auditingDownloads(files.openWithStats(ref, range));
   }
 
   @Override
@@ -116,7 +116,7 @@ final class AuditedFiles implements Files {
   @Override
   public DeleteMarker delete(BucketName bucket, ObjectKey key, Optional<VersionId> current) {
     DeleteMarker marker = trail.origin().call(() -> files.delete(bucket, key, current));
-    trail.worked("delete", marker.ref());
+    trail.recordAction("delete", marker.ref());
     return marker;
   }
 
@@ -124,15 +124,15 @@ final class AuditedFiles implements Files {
   public void destroy(ObjectRef ref) {
     boolean restores = detailsLookup.hidesFile(ref);
     trail.origin().run(() -> files.destroy(ref));
-    trail.worked(restores ? "restore" : "destroy", ref);
+    trail.recordAction(restores ? "restore" : "destroy", ref);
   }
 
   @Override
   public ObjectInfo move(ObjectRef current, BucketName bucket, ObjectKey key) {
     ObjectInfo copy =
         trail.origin().as(FeedEntry.Type.COPIED).call(() -> files.move(current, bucket, key));
-    trail.worked(Event.copy(current, copy.ref()));
-    trail.worked("delete", current);
+    trail.recordAction(Event.copy(current, copy.ref()));
+    trail.recordAction("delete", current);
     return copy;
   }
 
@@ -140,7 +140,7 @@ final class AuditedFiles implements Files {
   public ObjectInfo setAttributes(ObjectRef current, FileAttributes file) {
     ObjectInfo copy =
         trail.origin().as(FeedEntry.Type.COPIED).call(() -> files.setAttributes(current, file));
-    trail.worked(Event.copy(current, copy.ref()));
+    trail.recordAction(Event.copy(current, copy.ref()));
     return copy;
   }
 
@@ -148,7 +148,7 @@ final class AuditedFiles implements Files {
   public ObjectInfo restore(ObjectRef earlier, VersionId current) {
     ObjectInfo version =
         trail.origin().as(FeedEntry.Type.COPIED).call(() -> files.restore(earlier, current));
-    trail.worked(Event.restore(earlier, version.ref()));
+    trail.recordAction(Event.restore(earlier, version.ref()));
     return version;
   }
 
@@ -157,7 +157,7 @@ final class AuditedFiles implements Files {
       ObjectRef source, BucketName bucket, ObjectKey key, Optional<FileAttributes> file) {
     ObjectInfo copy =
         trail.origin().as(FeedEntry.Type.COPIED).call(() -> files.copy(source, bucket, key, file));
-    trail.worked(Event.copy(source, copy.ref()));
+    trail.recordAction(Event.copy(source, copy.ref()));
     return copy;
   }
 }

@@ -45,7 +45,7 @@ record AuditedObjects(ObjectStore objects, AuditTrail trail, AuditDetailsLookup 
   @Override
   public Bucket configure(BucketName name, UnaryOperator<BucketSettings> change) {
     Bucket bucket = objects.configure(name, change);
-    trail.administered("configure-bucket", name + " " + bucket.settings());
+    trail.recordAdminAction("configure-bucket", name + " " + bucket.settings());
     return bucket;
   }
 
@@ -64,7 +64,7 @@ record AuditedObjects(ObjectStore objects, AuditTrail trail, AuditDetailsLookup 
   @Override
   public ObjectInfo copy(ObjectRef source, NewObject object, ObjectCondition condition) {
     ObjectInfo copy = trail.origin().call(() -> objects.copy(source, object, condition));
-    trail.worked(Event.copy(source, copy.ref()));
+    trail.recordAction(Event.copy(source, copy.ref()));
     return copy;
   }
 
@@ -79,7 +79,7 @@ record AuditedObjects(ObjectStore objects, AuditTrail trail, AuditDetailsLookup 
 
       @Override
       public OpenObject open(ByteRange range, Optional<Bytes> customerKey) {
-        return trail.watched(found.open(range, customerKey));
+        return trail.auditingDownloads(found.open(range, customerKey));
       }
 
       @Override
@@ -98,11 +98,11 @@ record AuditedObjects(ObjectStore objects, AuditTrail trail, AuditDetailsLookup 
     Deleted deleted = trail.origin().call(() -> objects.delete(ref, condition, bypassGovernance));
     switch (deleted.what()) {
       case NOTHING -> {}
-      case MARKER_REMOVED -> trail.worked(restores ? "restore" : "destroy", ref);
+      case MARKER_REMOVED -> trail.recordAction(restores ? "restore" : "destroy", ref);
       case VERSION_REMOVED ->
-          trail.worked("destroy", ref + (bypassGovernance ? " bypassing governance" : ""));
+          trail.recordAction("destroy", ref + (bypassGovernance ? " bypassing governance" : ""));
       case MARKER_ADDED, NULL_MARKER_ADDED ->
-          trail.worked(
+          trail.recordAction(
               "delete", new ObjectRef(ref.bucket(), ref.key(), Optional.of(deleted.marker())));
     }
     return deleted;
@@ -112,10 +112,10 @@ record AuditedObjects(ObjectStore objects, AuditTrail trail, AuditDetailsLookup 
   public ObjectInfo amend(ObjectRef ref, Amendment amendment) {
     ObjectInfo version = objects.amend(ref, amendment);
     switch (amendment) {
-      case Amendment.Tags _ -> trail.worked("tag", version.ref());
-      case Amendment.Acl _ -> trail.worked("set-acl", version.ref());
+      case Amendment.Tags _ -> trail.recordAction("tag", version.ref());
+      case Amendment.Acl _ -> trail.recordAction("set-acl", version.ref());
       case Amendment.Retain _, Amendment.LegalHold _ ->
-          trail.worked("set-lock", version.ref() + " " + amendment);
+          trail.recordAction("set-lock", version.ref() + " " + amendment);
     }
     return version;
   }

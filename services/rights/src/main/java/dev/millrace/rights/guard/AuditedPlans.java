@@ -36,7 +36,7 @@ final class AuditedPlans implements Plans {
   @Override
   public Opened open(ObjectRef ref, ByteRange range, long leastBytes) {
     return switch (plans.open(ref, range, leastBytes)) {
-      case Opened.Relayed(OpenObject object) -> new Opened.Relayed(trail.watched(object));
+      case Opened.Relayed(OpenObject object) -> new Opened.Relayed(trail.auditingDownloads(object));
       case Opened.Planned planned -> {
         trail.downloaded(planned.plan().version());
         yield planned;

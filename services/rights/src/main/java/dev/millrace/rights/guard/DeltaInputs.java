@@ -45,8 +45,8 @@ record DeltaInputs(
     Stream<PrefixInput> logs =
         request.prefixes().stream()
             .filter(input -> !input.bucket().system())
-            .flatMap(
-                input -> logs(input).map(log -> permitted(input, log, request.inputs().size())))
+            .flatMap(input ->
+                logs(input).map(log -> requireLogInput(input, log, request.inputs().size())))
             .distinct();
     return new JobRequest(
         request.program(),
@@ -163,7 +163,7 @@ record DeltaInputs(
         .map(listed -> listed.key().value());
   }
 
-  private PrefixInput permitted(PrefixInput input, String log, int before) {
+  private PrefixInput requireLogInput(PrefixInput input, String log, int before) {
     if (!caller.may(Right.READ, input.bucket(), log)) {
       throw new MillraceException(
           ErrorCode.ACCESS_DENIED,

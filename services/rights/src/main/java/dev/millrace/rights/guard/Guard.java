@@ -149,7 +149,7 @@ public final class Guard implements PermissionCheck {
             caller,
             (jobs, request) ->
                 ((PrimaryJobs) jobs)
-                    .submit(LimitedJobs.marked(ids.timeOrdered(), caller), request));
+                    .submit(LimitedJobs.withTokenMark(ids.timeOrdered(), caller), request));
   }
 
   /// Returns a jobs interface whose `submit` uses the same job ID whenever the caller repeats the
@@ -161,7 +161,7 @@ public final class Guard implements PermissionCheck {
             List.of(caller.id(), String.valueOf(caller.credential()), key),
             caller.limit().isEmpty()
                 ? new JobId(ids.timeOrdered())
-                : LimitedJobs.marked(ids.timeOrdered(), caller));
+                : LimitedJobs.withTokenMark(ids.timeOrdered(), caller));
     return jobs(caller, (jobs, request) -> ((PrimaryJobs) jobs).submit(id, request));
   }
 

@@ -35,7 +35,7 @@ final class JobOwners {
               ErrorCode.NO_SUCH_JOB, () -> jobs.get().progress(job).job().spec().owner());
       found.ifPresent(owner -> known.put(job, owner));
     }
-    return found.isPresent() && is(caller, found.get());
+    return found.isPresent() && isOwner(caller, found.get());
   }
 
   /// The caller's jobs, newest first.
@@ -43,7 +43,7 @@ final class JobOwners {
     return jobs.get().stream(JobFilter.ofOwner(Optional.of(caller.id())));
   }
 
-  static boolean is(Caller caller, Optional<JobOwner> owner) {
+  static boolean isOwner(Caller caller, Optional<JobOwner> owner) {
     return owner.isPresent() && owner.get().id().equals(caller.id());
   }
 }

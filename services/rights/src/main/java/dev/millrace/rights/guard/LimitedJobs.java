@@ -35,23 +35,23 @@ final class LimitedJobs implements Jobs {
   private static final long MARK_MASK = (1L << 40) - 1;
 
   private final Jobs unchecked;
-  private final UserJobs own;
+  private final UserJobs accountJobs;
   private final UserPermissions permissions;
 
   /// The jobs whose inputs have been checked. An instance's permissions never change.
-  private final Set<JobId> permitted = ConcurrentHashMap.newKeySet();
+  private final Set<JobId> permittedJobs = ConcurrentHashMap.newKeySet();
 
   /// @param jobs a jobs interface without permission checks, which makes the token's account the
   ///   owner of new jobs
   LimitedJobs(Jobs jobs, UserPermissions permissions) {
     this.unchecked = jobs;
-    this.own = new UserJobs(jobs, permissions);
+    this.accountJobs = new UserJobs(jobs, permissions);
     this.permissions = permissions;
   }
 
   /// Returns the id with a hash of the caller's token embedded in it. Callers can't choose ids, so
   /// any gateway can recognise a token's jobs without a stored record.
-  static JobId marked(Id128 id, Caller caller) {
+  static JobId withTokenMark(Id128 id, Caller caller) {
     long kept = id.low() & ~MARK_MASK;
     byte[] hash =
         Digests.sha256()
@@ -67,20 +67,20 @@ final class LimitedJobs implements Jobs {
         || request.outputKey().isPresent()) {
       throw refusal();
     }
-    JobProgress begun = own.submit(request);
-    permitted.add(begun.job().id());
+    JobProgress begun = accountJobs.submit(request);
+    permittedJobs.add(begun.job().id());
     return begun;
   }
 
   private JobId permitted(JobId id) {
-    if (!permitted.contains(id)) {
-      var _ = own.progress(id);
-      if (!marked(id.value(), permissions.caller()).equals(id)
+    if (!permittedJobs.contains(id)) {
+      var _ = accountJobs.progress(id);
+      if (!withTokenMark(id.value(), permissions.caller()).equals(id)
           || !unchecked.explain(id, Integer.MAX_VALUE).inputs().stream()
               .allMatch(input -> mayRead(input.ref()))) {
         throw refusal();
       }
-      permitted.add(id);
+      permittedJobs.add(id);
     }
     return id;
   }
@@ -97,12 +97,12 @@ final class LimitedJobs implements Jobs {
 
   @Override
   public JobProgress progress(JobId id) {
-    return own.progress(permitted(id));
+    return accountJobs.progress(permitted(id));
   }
 
   @Override
   public JobProgress await(JobId id, long revision, Duration atMost) {
-    return own.await(permitted(id), revision, atMost);
+    return accountJobs.await(permitted(id), revision, atMost);
   }
 
   @Override
@@ -115,7 +115,7 @@ final class LimitedJobs implements Jobs {
 
   @Override
   public JobProgress cancel(JobId id) {
-    return own.cancel(permitted(id));
+    return accountJobs.cancel(permitted(id));
   }
 
   @Override

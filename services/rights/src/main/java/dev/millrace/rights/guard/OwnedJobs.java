@@ -60,7 +60,7 @@ final class OwnedJobs implements Jobs {
   @Override
   public JobProgress submit(JobRequest request) {
     String origin = (request.orphans().prune() ? "with --prune " : "") + "from " + inputs(request);
-    return started(submission.apply(jobs, withTrust(request).ownedBy(owner())), origin);
+    return auditStart(submission.apply(jobs, withTrust(request).ownedBy(owner())), origin);
   }
 
   /// Sets whether the job is trusted, which allows a weaker sandbox. Only an administrator's jobs
@@ -76,7 +76,7 @@ final class OwnedJobs implements Jobs {
             : Optional.empty());
   }
 
-  private JobProgress started(JobProgress progress, String origin) {
+  private JobProgress auditStart(JobProgress progress, String origin) {
     JobInfo job = progress.job();
     String output = job.spec().outputBucket() + "/" + job.spec().outputKey();
     String subject = "job " + job.id() + " " + origin + " to " + output;
@@ -84,7 +84,7 @@ final class OwnedJobs implements Jobs {
         .inputs(job)
         .map(inputs -> Event.run(job.id(), subject, inputs, output))
         .orElse(List.of(Event.of("run", subject)))
-        .forEach(trail::worked);
+        .forEach(trail::recordAction);
     return progress;
   }
 
@@ -116,7 +116,7 @@ final class OwnedJobs implements Jobs {
     JobSpec earlier = jobs.progress(id).job().spec();
     boolean own = earlier.owner().equals(owner());
     if (own && !trustDiffers(id, earlier)) {
-      return started(jobs.again(id), "as job " + id);
+      return auditStart(jobs.again(id), "as job " + id);
     }
     Explanation from = jobs.explain(id, Integer.MAX_VALUE);
     JobSpec spec = from.computed().spec();
@@ -158,13 +158,13 @@ final class OwnedJobs implements Jobs {
   }
 
   private JobProgress audited(String action, JobProgress progress) {
-    trail.worked(action, "job " + progress.job().id());
+    trail.recordAction(action, "job " + progress.job().id());
     return progress;
   }
 
   @Override
   public void output(JobId id, OutputStream sink) {
-    trail.worked("download", "job " + id);
+    trail.recordAction("download", "job " + id);
     jobs.output(id, sink);
   }
 

@@ -72,7 +72,7 @@ final class UserJobs implements Jobs {
     if (request.orphans().prune()) {
       requirePruning(permitted);
     }
-    return shown(() -> jobs.submit(permitted.with(request.orphans())));
+    return censoredView(() -> jobs.submit(permitted.with(request.orphans())));
   }
 
   /// Requires read permission on the inputs' folders if the job uses `--companion`, because the
@@ -178,7 +178,7 @@ final class UserJobs implements Jobs {
 
   @Override
   public JobProgress progress(JobId id) {
-    JobProgress progress = shown(() -> jobs.progress(id));
+    JobProgress progress = censoredView(() -> jobs.progress(id));
     if (!isOwn(progress)) {
       throw NotFoundErrors.job(id);
     }
@@ -187,7 +187,7 @@ final class UserJobs implements Jobs {
 
   @Override
   public JobProgress await(JobId id, long revision, Duration atMost) {
-    return shown(() -> jobs.await(own(id), revision, atMost));
+    return censoredView(() -> jobs.await(requireOwn(id), revision, atMost));
   }
 
   /// Writes the job's result to `sink`. This requires read permission on the location where the
@@ -204,12 +204,12 @@ final class UserJobs implements Jobs {
 
   @Override
   public List<RunningTask> running(JobId id, LogRequest logs) {
-    return withRedactedErrors(() -> jobs.running(own(id), logs));
+    return withRedactedErrors(() -> jobs.running(requireOwn(id), logs));
   }
 
   @Override
   public JobHistory pieces(JobId id, int from) {
-    JobHistory page = jobs.pieces(own(id), from);
+    JobHistory page = jobs.pieces(requireOwn(id), from);
     return new JobHistory(
         page.attempts().stream()
             .map(one -> one.with(one.outcome(), withRedactedErrors(one.detail())))
@@ -227,18 +227,18 @@ final class UserJobs implements Jobs {
 
   @Override
   public Explanation explain(JobId id, int firstInput, int mostInputs) {
-    Explanation from = jobs.explain(own(id), firstInput, mostInputs);
+    Explanation from = jobs.explain(requireOwn(id), firstInput, mostInputs);
     return new Explanation(
-        shown(from.job()),
-        shown(from.computed()),
+        censoredView(from.job()),
+        censoredView(from.computed()),
         from.inputCount(),
-        from.inputs().stream().map(this::shown).toList(),
+        from.inputs().stream().map(this::censoredView).toList(),
         from.ancestors(),
         from.inputFolder());
   }
 
   /// Hides whether an input still exists from a user who may not read it.
-  private Explanation.Input shown(Explanation.Input input) {
+  private Explanation.Input censoredView(Explanation.Input input) {
     return permissions.may(Right.READ, input.ref().bucket(), input.ref().key().value())
         ? input
         : new Explanation.Input(input.ref(), input.label(), Optional.empty());
@@ -247,7 +247,7 @@ final class UserJobs implements Jobs {
   @Override
   public JobProgress again(JobId id) {
     requireRunnable(id);
-    return shown(() -> jobs.again(id));
+    return censoredView(() -> jobs.again(id));
   }
 
   @Override
@@ -262,12 +262,12 @@ final class UserJobs implements Jobs {
     if (!spec.outputBucket().equals(BucketName.RESULTS)) {
       output(spec.program(), spec.outputBucket(), spec.outputKey());
     }
-    return shown(() -> jobs.retryFailed(id));
+    return censoredView(() -> jobs.retryFailed(id));
   }
 
   /// Checks the program and the inputs of an earlier job, and returns its spec.
   private JobSpec requireRunnable(JobId id) {
-    Explanation from = jobs.explain(own(id), Integer.MAX_VALUE);
+    Explanation from = jobs.explain(requireOwn(id), Integer.MAX_VALUE);
     JobSpec computed = from.computed().spec();
     if (!permitted(computed.program(), computed.options()).equals(computed.program())
         || !from.inputs().stream()
@@ -289,7 +289,7 @@ final class UserJobs implements Jobs {
     return isOther(filter.owner())
         ? new Page<>(List.of(), true)
         : jobs.list(new JobFilter(self(), filter.unfinished(), filter.run()), before, limit)
-            .map(UserJobs::shown);
+            .map(UserJobs::censoredView);
   }
 
   @Override
@@ -307,7 +307,7 @@ final class UserJobs implements Jobs {
 
   @Override
   public JobProgress cancel(JobId id) {
-    return shown(() -> jobs.cancel(own(id)));
+    return censoredView(() -> jobs.cancel(requireOwn(id)));
   }
 
   @Override
@@ -326,25 +326,27 @@ final class UserJobs implements Jobs {
   }
 
   private boolean isOwn(JobProgress progress) {
-    return JobOwners.is(permissions.caller(), progress.job().spec().owner());
+    return JobOwners.isOwner(permissions.caller(), progress.job().spec().owner());
   }
 
-  private JobId own(JobId id) {
+  private JobId requireOwn(JobId id) {
     if (!permissions.owns(id)) {
       throw NotFoundErrors.job(id);
     }
     return id;
   }
 
-  private static JobProgress shown(Supplier<JobProgress> call) {
-    return shown(withRedactedErrors(call));
+  private static JobProgress censoredView(Supplier<JobProgress> call) {
+    return censoredView(withRedactedErrors(call));
   }
 
-  private static JobProgress shown(JobProgress progress) {
-    return progress.job().failure().isEmpty() ? progress : progress.with(shown(progress.job()));
+  private static JobProgress censoredView(JobProgress progress) {
+    return progress.job().failure().isEmpty()
+        ? progress
+        : progress.with(censoredView(progress.job()));
   }
 
-  private static JobInfo shown(JobInfo job) {
+  private static JobInfo censoredView(JobInfo job) {
     return job.withMessages(AccessErrors::withRedactedErrors);
   }
 }

@@ -28,7 +28,7 @@ final class UserPermissions {
   private static final Pattern JOB_ID = Pattern.compile("[0-9a-f]{32}");
 
   /// The maximum number of jobs that one listing of results or logs may cover.
-  private static final int LISTED_JOBS = 50_000;
+  private static final int MAX_LISTED_JOBS = 50_000;
 
   private final Caller caller;
   private final JobOwners owners;
@@ -60,11 +60,11 @@ final class UserPermissions {
     if (isPersonal(bucket)) {
       return right != Right.SHARE && key.startsWith(personalPrefix());
     }
-    boolean ofOwner =
+    boolean allowedForJobOwner =
         bucket.equals(BucketName.RESULTS)
             ? right != Right.WRITE
             : bucket.equals(BucketName.LOGS) && right == Right.READ;
-    return ofOwner && job(key).filter(this::owns).isPresent();
+    return allowedForJobOwner && job(key).filter(this::owns).isPresent();
   }
 
   /// Checks a permission, and returns the actual key that the user's key maps to (see
@@ -143,13 +143,13 @@ final class UserPermissions {
                 bucket.equals(BucketName.LOGS) || bucket.equals(job.job().spec().outputBucket()))
             .map(job -> new VisibleListing.Part(job.job().id().toString(), true))
             .filter(part -> part.prefix().startsWith(prefix))
-            .limit(LISTED_JOBS + 1L)
+            .limit(MAX_LISTED_JOBS + 1L)
             .toList();
-    if (parts.size() > LISTED_JOBS) {
+    if (parts.size() > MAX_LISTED_JOBS) {
       throw new MillraceException(
           ErrorCode.TOO_LARGE,
           "listing of %s: it would cover more than %s of your jobs: use a job ID, or the start of one, as the prefix"
-              .formatted(bucket, LISTED_JOBS));
+              .formatted(bucket, MAX_LISTED_JOBS));
     }
     return parts;
   }

@@ -65,10 +65,10 @@ final class VisibleListing {
   private ListPage fill(List<Part> parts) {
     for (Part part : parts) {
       Optional<String> folder = folderOf(part);
-      if (folder.isPresent() ? isPassed(folder.get()) : !part.readable() || isOver(part)) {
+      if (folder.isPresent() ? isPassed(folder.get()) : !part.readable() || isFullyListed(part)) {
         continue;
       }
-      if (room() == 0) {
+      if (remainingEntries() == 0) {
         return new ListPage(entries, folders, last);
       }
       if (folder.isPresent()) {
@@ -95,11 +95,11 @@ final class VisibleListing {
     return last.isPresent() && KEY_ORDER.compare(key, last.get().key()) <= 0;
   }
 
-  private boolean isOver(Part part) {
+  private boolean isFullyListed(Part part) {
     return isPassed(part.prefix()) && !last.orElseThrow().key().startsWith(part.prefix());
   }
 
-  private int room() {
+  private int remainingEntries() {
     return request.limit() - entries.size() - folders.size();
   }
 
@@ -113,7 +113,7 @@ final class VisibleListing {
                 request.delimiter(),
                 request.allVersions(),
                 last,
-                room()));
+                remainingEntries()));
     entries.addAll(page.entries());
     folders.addAll(page.commonPrefixes());
     if (!page.entries().isEmpty()) {

@@ -35,7 +35,7 @@ import java.util.stream.Stream;
 
 /// The operations that show and set quotas. Thread-safe.
 public final class Quotas {
-  private static final Duration COUNTING_TIME = Duration.ofSeconds(3);
+  private static final Duration MAX_COUNTING_TIME = Duration.ofSeconds(3);
   private static final int MAX_SLOTS = 1_000_000;
 
   private final Catalog catalog;
@@ -83,7 +83,7 @@ public final class Quotas {
   }
 
   private BucketUsages list(Caller caller) {
-    if (!records.counted()) {
+    if (!records.isCountComplete()) {
       return new BucketUsages(List.of(), List.of());
     }
     Map<QuotaScope, StorageUse> uses = stored.uses();
@@ -146,7 +146,7 @@ public final class Quotas {
   private AccountUsage ofAccount(User user) {
     requireCounted();
     QuotaScope scope = QuotaScope.ofAccount(user.id());
-    List<BucketName> older = madeEarlier(user);
+    List<BucketName> older = legacyBuckets(user);
     long usedBytes =
         records.use(scope).bytes()
             + older.stream().mapToLong(bucket -> records.use(QuotaScope.of(bucket)).bytes()).sum();
@@ -169,7 +169,7 @@ public final class Quotas {
           "slots: not valid: use a number from 1 to " + MAX_SLOTS + ", or none");
     }
     requireCounted();
-    madeEarlier(user).forEach(bucket -> stored.noteMaker(bucket, user.id()));
+    legacyBuckets(user).forEach(bucket -> stored.recordCreator(bucket, user.id()));
     change(() ->
         List.of(
             records.change(
@@ -195,7 +195,7 @@ public final class Quotas {
 
   /// Finds the account's buckets from release 0.2, which didn't record creators: the bucket named
   /// after the account, and those that it created through S3.
-  private List<BucketName> madeEarlier(User user) {
+  private List<BucketName> legacyBuckets(User user) {
     return user.grants().stream()
         .filter(grant -> grant.prefix().isEmpty())
         .map(grant -> new BucketName(grant.bucket()))
@@ -219,7 +219,7 @@ public final class Quotas {
 
   private void requireCounted() {
     long startNanos = clock.nanoTime();
-    if (!stored.countWhile(() -> clock.nanoTime() - startNanos < COUNTING_TIME.toNanos())) {
+    if (!stored.countWhile(() -> clock.nanoTime() - startNanos < MAX_COUNTING_TIME.toNanos())) {
       throw new MillraceException(
           ErrorCode.BUSY,
           "quota: the files from an earlier release are still being counted: try again in a moment");
@@ -230,15 +230,15 @@ public final class Quotas {
     Records.retry(() -> catalog.execute(new CatalogCommand.ChangeRecords(changes.get())));
   }
 
-  private static Optional<Long> limit(Optional<Long> wanted, Optional<Long> before) {
-    if (wanted.orElse(0L) < QuotaOperations.NO_LIMIT) {
+  private static Optional<Long> limit(Optional<Long> requested, Optional<Long> before) {
+    if (requested.orElse(0L) < QuotaOperations.NO_LIMIT) {
       throw MillraceException.invalid("limit: it is negative: use 0 or more, or -1 for none");
     }
-    return wanted.or(() -> before).filter(value -> value != QuotaOperations.NO_LIMIT);
+    return requested.or(() -> before).filter(value -> value != QuotaOperations.NO_LIMIT);
   }
 
-  private static String words(String name, Optional<Long> wanted) {
-    return wanted
+  private static String words(String name, Optional<Long> requested) {
+    return requested
         .map(value -> " " + name + "=" + (value == QuotaOperations.NO_LIMIT ? "none" : value))
         .orElse("");
   }

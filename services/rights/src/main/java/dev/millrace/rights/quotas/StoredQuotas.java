@@ -21,7 +21,7 @@ import java.util.function.Function;
 /// Reads and maintains the usage counts and quotas in the catalog. Thread-safe.
 public final class StoredQuotas {
   /// An active alert is cleared once usage falls below this fraction of the quota.
-  private static final double ALERT_UNTIL = 0.85;
+  private static final double ALERT_CLEAR_SHARE = 0.85;
 
   private final Catalog catalog;
   private final QuotaRecords records;
@@ -37,11 +37,11 @@ public final class StoredQuotas {
     var _ = countWhile(() -> true);
   }
 
-  /// Continues counting while `patient` returns true, and returns whether everything has been
+  /// Continues counting while `keepCounting` returns true, and returns whether everything has been
   /// counted.
-  boolean countWhile(BooleanSupplier patient) {
-    while (!records.counted()) {
-      if (!patient.getAsBoolean()) {
+  boolean countWhile(BooleanSupplier keepCounting) {
+    while (!records.isCountComplete()) {
+      if (!keepCounting.getAsBoolean()) {
         return false;
       }
       catalog.execute(new CatalogCommand.CountUsage());
@@ -51,7 +51,7 @@ public final class StoredQuotas {
 
   /// Charges a bucket to the quota of the account that created it. Does nothing until the store has
   /// been upgraded to data format 9.
-  public void noteMaker(BucketName bucket, String account) {
+  public void recordCreator(BucketName bucket, String account) {
     if (records.cursor().isPresent()) {
       Records.retry(() ->
           catalog.execute(
@@ -65,8 +65,8 @@ public final class StoredQuotas {
 
   /// Returns the alerts that are now active, by key.
   ///
-  /// @param told the alerts that were active until now
-  public Map<String, String> alerts(Map<String, String> told) {
+  /// @param activeAlerts the alerts that were active until now
+  public Map<String, String> alerts(Map<String, String> activeAlerts) {
     Map<QuotaScope, StorageUse> uses = uses();
     Map<String, String> alerts = new TreeMap<>();
     quotas()
@@ -78,7 +78,7 @@ public final class StoredQuotas {
                   scope,
                   quota,
                   uses.getOrDefault(scope, StorageUse.NONE),
-                  told.containsKey(key) ? ALERT_UNTIL : Quota.NEARLY_FULL)
+                  activeAlerts.containsKey(key) ? ALERT_CLEAR_SHARE : Quota.NEARLY_FULL)
               .ifPresent(text -> alerts.put(key, text));
         });
     return alerts;

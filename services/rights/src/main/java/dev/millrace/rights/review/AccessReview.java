@@ -102,12 +102,14 @@ final class AccessReview {
 
   private Stream<AccessFinding> ofAccounts() {
     List<AccessFinding> found = new ArrayList<>();
-    found.add(other(Caller.HOME.name(), Basis.ROLE, ALL, "", "whoever has the home or its token"));
+    found.add(
+        nonAccountFinding(
+            Caller.HOME.name(), Basis.ROLE, ALL, "", "whoever has the home or its token"));
     reviewTarget
         .filter(it -> it.bucket().system())
         .ifPresent(it ->
             found.add(
-                other(
+                nonAccountFinding(
                     "(each account)",
                     Basis.RIGHT,
                     ALL,
@@ -168,7 +170,7 @@ final class AccessReview {
         Optional.empty());
   }
 
-  private static AccessFinding other(
+  private static AccessFinding nonAccountFinding(
       String who, Basis by, Set<Right> rights, String where, String detail) {
     return new AccessFinding(
         new AccessEntry(Optional.empty(), who, by, rights, where, detail, Optional.empty()),
@@ -225,7 +227,7 @@ final class AccessReview {
   private Stream<AccessFinding> ofBackups() {
     return millrace.call(BackupOperations.STATUS, Operation.NONE).targets().stream()
         .map(it ->
-            other(
+            nonAccountFinding(
                 "(whoever has the recovery key)",
                 Basis.BACKUP,
                 Set.of(Right.READ),
@@ -241,7 +243,7 @@ final class AccessReview {
         millrace.call(VolunteerOperations.LIST_VOLUNTEERS, Operation.NONE).buckets().stream()
             .filter(bucket -> overlaps(bucket.value(), ""))
             .map(bucket ->
-                other(
+                nonAccountFinding(
                     "(volunteers)",
                     Basis.VOLUNTEERS,
                     Set.of(Right.READ),
@@ -256,7 +258,7 @@ final class AccessReview {
         key.rights().stream()
             .map(it -> it == ClientRight.WRITE ? Right.WRITE : Right.READ)
             .collect(Collectors.toSet());
-    return other(
+    return nonAccountFinding(
         "(client " + key.name() + ")",
         Basis.CLIENT_KEY,
         rights,

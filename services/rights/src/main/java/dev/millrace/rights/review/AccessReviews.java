@@ -26,7 +26,7 @@ public final class AccessReviews {
   /// catalog busy.
   private static final Duration QUICK_SEARCH_TIME = Duration.ofSeconds(1);
 
-  private static final int KEPT_TIMES = 30;
+  private static final int CACHE_TIME_FACTOR = 30;
 
   private record CachedEntries(List<AccessEntry> entries, long untilNanos) {}
 
@@ -46,7 +46,7 @@ public final class AccessReviews {
     handlers.add(
         AccessOperations.LIST_PUBLIC,
         (caller, _) -> new AccessReport(listPublic(caller), List.of()));
-    handlers.add(AccessOperations.END, this::end);
+    handlers.add(AccessOperations.END, this::revoke);
   }
 
   private AccessReview review(Caller caller, Optional<String> place) {
@@ -80,13 +80,13 @@ public final class AccessReviews {
           long tookNanos = clock.nanoTime() - start;
           cached =
               tookNanos > QUICK_SEARCH_TIME.toNanos()
-                  ? Optional.of(new CachedEntries(entries, start + KEPT_TIMES * tookNanos))
+                  ? Optional.of(new CachedEntries(entries, start + CACHE_TIME_FACTOR * tookNanos))
                   : Optional.empty();
           return entries;
         });
   }
 
-  private AccessEntry end(Caller caller, EndAccess request) {
+  private AccessEntry revoke(Caller caller, EndAccess request) {
     AccessFinding found =
         review(caller, Optional.of(request.place()))
             .all()

@@ -42,15 +42,16 @@ public record CredentialReset(
   /// rotation can take long, and after, because the stolen token can create new credentials until
   /// then.
   private EndedCredentials run(Caller caller) {
-    Map<String, Long> ended = new TreeMap<>();
+    Map<String, Long> revokedByKind = new TreeMap<>();
     replaceHomeToken.run();
-    var _ = deleteAll(ended);
-    records.change(audit.entry(caller, "end-credentials", ended.toString()));
+    var _ = deleteAll(revokedByKind);
+    records.change(audit.entry(caller, "end-credentials", revokedByKind.toString()));
     KeyRotation rotation = admin.apply(caller).rotateKey();
     for (int round = 0; round < MAX_ROUNDS; round++) {
       Waits.uninterrupted(() -> Thread.sleep(CACHE_LIFETIME));
-      if (!deleteAll(ended)) {
-        return new EndedCredentials(rotation.masterKeyNumber(), rotation.rewrapped(), ended);
+      if (!deleteAll(revokedByKind)) {
+        return new EndedCredentials(
+            rotation.masterKeyNumber(), rotation.rewrapped(), revokedByKind);
       }
     }
     throw new MillraceException(
@@ -59,7 +60,7 @@ public record CredentialReset(
   }
 
   /// Deletes all credentials, and returns whether there were any.
-  private boolean deleteAll(Map<String, Long> ended) {
+  private boolean deleteAll(Map<String, Long> revokedByKind) {
     boolean any = false;
     for (Kind<?> kind : kinds) {
       for (List<RecordChange> page :
@@ -68,7 +69,7 @@ public record CredentialReset(
               .gather(Gatherers.windowFixed(RecordChange.COMMAND_CHANGES))
               .toList()) {
         records.change(page);
-        ended.merge(kind.name(), (long) page.size(), Long::sum);
+        revokedByKind.merge(kind.name(), (long) page.size(), Long::sum);
         any = true;
       }
     }

@@ -190,28 +190,28 @@ public final class AccessRules implements PolicyRules {
   /// the bucket.
   @Override
   public Caller outsideS3(Caller caller, AttachedPolicies.OfAccount attached) {
-    Policy own = Policy.of(attached);
+    Policy accountPolicy = Policy.of(attached);
     return caller.withGrants(
-        Stream.concat(caller.grants().stream(), allowed(caller, own))
-            .map(grant -> withoutDenied(caller, own, grant))
+        Stream.concat(caller.grants().stream(), allowed(caller, accountPolicy))
+            .map(grant -> withoutDenied(caller, accountPolicy, grant))
             .filter(grant -> !grant.rights().isEmpty())
             .toList());
   }
 
-  private Stream<Grant> allowed(Caller caller, Policy own) {
-    return own.statements().isEmpty()
+  private Stream<Grant> allowed(Caller caller, Policy accountPolicy) {
+    return accountPolicy.statements().isEmpty()
         ? Stream.empty()
         : CatalogQuery.ListBuckets.all(catalog::query)
             .map(Bucket::name)
             .filter(name -> !name.system())
-            .flatMap(new PolicyGrants(own)::allowed)
+            .flatMap(new PolicyGrants(accountPolicy)::allowed)
             .flatMap(grant ->
                 caller.limit().map(it -> it.cut(grant)).orElse(Optional.of(grant)).stream());
   }
 
   /// Removes the denied permissions from a grant. A shared link can be opened over any transport,
   /// so a `Deny` for plain HTTP always removes the permission to share.
-  private Grant withoutDenied(Caller caller, Policy own, Grant grant) {
+  private Grant withoutDenied(Caller caller, Policy accountPolicy, Grant grant) {
     var bucket = new BucketName(grant.bucket());
     ReviewTarget reviewTarget = ReviewTarget.of(new KeyScope(bucket, grant.prefix()));
     Policy ofBucket = read(bucket).map(Rules::forAccounts).orElse(Policy.NONE);
@@ -220,7 +220,7 @@ public final class AccessRules implements PolicyRules {
       Caller asking = right == Right.SHARE ? caller.withConfidential(false) : caller;
       if (Stream.concat(
               ofBucket.denials(asking).flatMap(Policy.Statement::namedActions),
-              own.denials(asking).flatMap(it -> it.actionsAt(reviewTarget)))
+              accountPolicy.denials(asking).flatMap(it -> it.actionsAt(reviewTarget)))
           .anyMatch(actions::contains)) {
         rights.remove(right);
       }

@@ -44,10 +44,10 @@ record AclFindings(BucketFindings.Scope scope, Catalog catalog, Files files) {
   List<AccessFinding> all() {
     List<AccessFinding> found = new ArrayList<>();
     rights(scope.rules().access().acl(), true)
-        .forEach((to, rights) ->
+        .forEach((grantee, rights) ->
             found.add(
                 finding(
-                    to,
+                    grantee,
                     rights,
                     Optional.empty(),
                     "the ACL of the bucket, where 'read' means listing",
@@ -55,70 +55,77 @@ record AclFindings(BucketFindings.Scope scope, Catalog catalog, Files files) {
                         scope
                             .change()
                             .accept(
-                                to.name() + ": the ACL",
-                                before -> before.withAcl(without(before.acl(), to))))));
+                                grantee.name() + ": the ACL",
+                                before -> before.withAcl(without(before.acl(), grantee))))));
     Map<Acl.Grantee, Tally> tallies = new LinkedHashMap<>();
     eachAcl((version, acl) ->
         rights(acl, false)
-            .forEach((to, rights) ->
-                tallies.merge(to, new Tally(1, version.key(), rights), Tally::plus)));
-    tallies.forEach((to, tally) ->
+            .forEach((grantee, rights) ->
+                tallies.merge(grantee, new Tally(1, version.key(), rights), Tally::plus)));
+    tallies.forEach((grantee, tally) ->
         found.add(
             finding(
-                to,
+                grantee,
                 tally.rights,
                 Optional.of(tally.count == 1 ? tally.first.value() : scope.reviewTarget().prefix()),
                 tally.count == 1
                     ? "the ACL of a version"
                     : "the ACLs of " + tally.count + " versions, first of " + tally.first,
-                () -> eachAcl((version, acl) -> end(version, acl, to)))));
+                () -> eachAcl((version, acl) -> revokeOnVersion(version, acl, grantee)))));
     return found;
   }
 
   /// Builds the finding for one grantee.
   ///
   /// @param path the key or prefix that the access applies to; empty for the bucket's own ACL
-  /// @param end revokes the access
+  /// @param revoke revokes the access
   private AccessFinding finding(
-      Acl.Grantee to, Set<Right> rights, Optional<String> path, String detail, Runnable end) {
+      Acl.Grantee grantee,
+      Set<Right> rights,
+      Optional<String> path,
+      String detail,
+      Runnable revoke) {
     BucketName bucket = scope.reviewTarget().bucket();
     String who =
         scope
             .accounts()
             .getOrDefault(
-                to.id(),
-                to.equals(Acl.Grantee.EVERYONE) ? BucketFindings.EVERYONE : "(every account)");
+                grantee.id(),
+                grantee.equals(Acl.Grantee.EVERYONE) ? BucketFindings.EVERYONE : "(every account)");
     var entry =
         new AccessEntry(
-            AccessFinding.id(bucket, to.id(), path.isPresent()),
+            AccessFinding.id(bucket, grantee.id(), path.isPresent()),
             who,
-            to.group() ? Basis.PUBLIC : Basis.ACL,
+            grantee.group() ? Basis.PUBLIC : Basis.ACL,
             rights,
             bucket + "/" + path.orElse(""),
             detail,
-            to.group() ? scope.suspended(PublicAccessBlock::ignorePublicAcls) : Optional.empty());
-    return new AccessFinding(entry, name -> to.group() || name.equals(who), Optional.of(end));
+            grantee.group()
+                ? scope.suspensionReason(PublicAccessBlock::ignorePublicAcls)
+                : Optional.empty());
+    return new AccessFinding(
+        entry, name -> grantee.group() || name.equals(who), Optional.of(revoke));
   }
 
   /// Maps an ACL's grantees to their permissions. The owner and removed accounts are omitted,
   /// because an ACL gives them nothing.
-  private Map<Acl.Grantee, Set<Right>> rights(Acl acl, boolean ofBucket) {
+  private Map<Acl.Grantee, Set<Right>> rights(Acl acl, boolean isBucketAcl) {
     Map<Acl.Grantee, Set<Right>> rights = new LinkedHashMap<>();
     for (Acl.Entry entry : acl.entries()) {
-      Acl.Grantee to = entry.grantee();
+      Acl.Grantee grantee = entry.grantee();
       Set<Right> given =
           switch (entry.permission()) {
             case READ -> Set.of(Right.READ);
-            case WRITE -> ofBucket ? Set.of(Right.WRITE, Right.DELETE) : Set.of();
+            case WRITE -> isBucketAcl ? Set.of(Right.WRITE, Right.DELETE) : Set.of();
             case READ_ACP -> Set.of();
             case WRITE_ACP -> Set.of(Right.SHARE);
             case FULL_CONTROL ->
-                ofBucket ? EnumSet.allOf(Right.class) : Set.of(Right.READ, Right.SHARE);
+                isBucketAcl ? EnumSet.allOf(Right.class) : Set.of(Right.READ, Right.SHARE);
           };
       if (!given.isEmpty()
-          && !to.equals(acl.owner())
-          && (to.group() || scope.accounts().containsKey(to.id()))) {
-        rights.computeIfAbsent(to, _ -> new HashSet<>()).addAll(given);
+          && !grantee.equals(acl.owner())
+          && (grantee.group() || scope.accounts().containsKey(grantee.id()))) {
+        rights.computeIfAbsent(grantee, _ -> new HashSet<>()).addAll(given);
       }
     }
     return rights;
@@ -136,16 +143,16 @@ record AclFindings(BucketFindings.Scope scope, Catalog catalog, Files files) {
                 .ifPresent(acl -> action.accept(ObjectRef.of(version), acl)));
   }
 
-  private void end(ObjectRef version, Acl acl, Acl.Grantee to) {
-    if (rights(acl, false).containsKey(to)) {
+  private void revokeOnVersion(ObjectRef version, Acl acl, Acl.Grantee grantee) {
+    if (rights(acl, false).containsKey(grantee)) {
       Failures.tolerating(
           Set.of(ErrorCode.NO_SUCH_KEY, ErrorCode.NO_SUCH_VERSION),
-          () -> files.objects().amend(version, new Amendment.Acl(without(acl, to).text())));
+          () -> files.objects().amend(version, new Amendment.Acl(without(acl, grantee).text())));
     }
   }
 
-  private static Acl without(Acl acl, Acl.Grantee to) {
+  private static Acl without(Acl acl, Acl.Grantee grantee) {
     return new Acl(
-        acl.owner(), acl.entries().stream().filter(it -> !it.grantee().equals(to)).toList());
+        acl.owner(), acl.entries().stream().filter(it -> !it.grantee().equals(grantee)).toList());
   }
 }

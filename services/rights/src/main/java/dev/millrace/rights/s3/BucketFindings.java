@@ -51,7 +51,7 @@ public record BucketFindings(
     ///
     /// @param flag tests the setting of the bucket's public access block that disables this kind of
     ///   grant
-    Optional<String> suspended(Predicate<PublicAccessBlock> flag) {
+    Optional<String> suspensionReason(Predicate<PublicAccessBlock> flag) {
       if (publicAccessOff) {
         return Optional.of("public access is off");
       }
@@ -99,7 +99,7 @@ public record BucketFindings(
   /// Sums up what the policy's `Allow` statements, or its `Deny` statements if `allows` is false,
   /// say about a place. Returns empty if they don't affect it, or if it is in a system bucket.
   private static Optional<AccountRule> rule(
-      String name, Policy policy, boolean allows, String described, ReviewTarget reviewTarget) {
+      String name, Policy policy, boolean allows, String description, ReviewTarget reviewTarget) {
     Set<Right> rights = new TreeSet<>();
     Set<String> resources = new TreeSet<>();
     for (Policy.Statement statement : policy.statements()) {
@@ -116,7 +116,7 @@ public record BucketFindings(
                 allows,
                 rights,
                 reviewTarget.bucket() + "/",
-                described + ", on " + String.join(", ", resources),
+                description + ", on " + String.join(", ", resources),
                 name));
   }
 

@@ -59,7 +59,7 @@ record Condition(
             "ForAllValues:".equals(parts.group(1)),
             values);
     for (String value : values) {
-      if (!condition.takes(value)) {
+      if (!condition.isValidValue(value)) {
         throw Policy.invalid("'" + Text.printable(value) + "' is not a value for " + operator);
       }
     }
@@ -69,7 +69,7 @@ record Condition(
     return condition;
   }
 
-  private boolean takes(String value) {
+  private boolean isValidValue(String value) {
     return switch (operator) {
       case "Bool", "Null" -> value.matches("(?i)true|false");
       case "IpAddress" -> network(value).isPresent();
@@ -79,21 +79,23 @@ record Condition(
 
   /// Whether the condition holds for a request.
   ///
-  /// @param present the request's values for the key
-  /// @param variables expands the policy variables, such as `${aws:username}`, in a text
-  boolean holds(List<String> present, UnaryOperator<String> variables) {
+  /// @param requestValues the request's values for the key
+  /// @param expandVariables expands the policy variables, such as `${aws:username}`, in a text
+  boolean holds(List<String> requestValues, UnaryOperator<String> expandVariables) {
     if (operator.equals("Null")) {
-      return values.stream().anyMatch(value -> Boolean.parseBoolean(value) == present.isEmpty());
+      return values.stream()
+          .anyMatch(value -> Boolean.parseBoolean(value) == requestValues.isEmpty());
     }
-    if (present.isEmpty()) {
+    if (requestValues.isEmpty()) {
       return ifExists || forAll || negated;
     }
     Predicate<String> passes =
         actual ->
-            values.stream().anyMatch(value -> test(actual, variables.apply(value))) != negated;
+            values.stream().anyMatch(value -> test(actual, expandVariables.apply(value)))
+                != negated;
     return (forAll || negated)
-        ? present.stream().allMatch(passes)
-        : present.stream().anyMatch(passes);
+        ? requestValues.stream().allMatch(passes)
+        : requestValues.stream().anyMatch(passes);
   }
 
   /// Whether only certain addresses or accounts pass, so that the statement is not public.
@@ -104,7 +106,8 @@ record Condition(
         && ((key.equals("aws:sourceip")
                 && operator.equals("IpAddress")
                 && values.stream()
-                    .allMatch(value -> narrow(network(value).orElseThrow().networks().getFirst())))
+                    .allMatch(
+                        value -> isNarrow(network(value).orElseThrow().networks().getFirst())))
             || (key.equals("aws:username")
                 && operator.equals("StringEquals")
                 && values.stream().noneMatch(value -> value.contains("$"))));
@@ -113,7 +116,7 @@ record Condition(
   /// Whether a network is too small to count as public. As at AWS, a network is public if it is
   /// wider than an IPv4 /8 or an IPv6 /32. Private IPv6 addresses, in `fc00::/7`, use the IPv4
   /// threshold.
-  private static boolean narrow(TrustedProxies.Network network) {
+  private static boolean isNarrow(TrustedProxies.Network network) {
     byte[] address = network.address().getAddress();
     boolean global6 = address.length > Integer.BYTES && (address[0] & 0xfe) != 0xfc;
     return network.bits() >= (global6 ? 32 : 8);

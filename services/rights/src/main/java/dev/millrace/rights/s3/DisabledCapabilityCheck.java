@@ -29,26 +29,26 @@ record DisabledCapabilityCheck(DisabledCapabilities disabledCapabilities) {
   /// Checks that an action needs no disabled capability.
   ///
   /// @param hasBytes whether the action refers to a version that is not a delete marker
-  void ofAction(Caller caller, S3Action action, BooleanSupplier hasBytes) {
+  void checkAction(Caller caller, S3Action action, BooleanSupplier hasBytes) {
     if (action == S3Action.PUT_LIFECYCLE_CONFIGURATION
         || (action == S3Action.DELETE_OBJECT_VERSION
-            && disabledCapabilities.from(caller, Capability.DESTROY)
+            && disabledCapabilities.isDisabledFor(caller, Capability.DESTROY)
             && hasBytes.getAsBoolean())) {
       require(caller, Capability.DESTROY);
     }
-    boolean owning =
+    boolean needsOwnerCapability =
         switch (action.need()) {
           case OWNER -> !action.policyName().startsWith("s3:Get");
           case OBJECT_OWNER, SHARE -> true;
           case WRITE -> action == S3Action.PUT_OBJECT_RETENTION;
           case ACCOUNT, ANY_RIGHT, LIST, WRITE_PREFIX, READ, DELETE -> false;
         };
-    if (owning) {
+    if (needsOwnerCapability) {
       require(caller, Capability.OWNING);
     }
   }
 
-  void ofAcl(Caller caller, Acl acl) {
+  void checkAcl(Caller caller, Acl acl) {
     if (acl.grantsToGroup()) {
       require(caller, Capability.PUBLIC);
     }
@@ -60,18 +60,18 @@ record DisabledCapabilityCheck(DisabledCapabilities disabledCapabilities) {
   /// Checks a change to a bucket's access rules. Any change to a public policy may expose more, and
   /// so may lifting a public access block.
   ///
-  /// @param asAtMinio whether `DeleteObject` in the policy also removes versions
-  void ofChange(
+  /// @param usesMinioDialect whether `DeleteObject` in the policy also removes versions
+  void checkRuleChange(
       Caller caller,
       BucketName bucket,
       BucketAccess before,
       BucketAccess after,
-      boolean asAtMinio) {
+      boolean usesMinioDialect) {
     List<Policy.Statement> next = statements(bucket, after);
-    boolean opens =
+    boolean changesPublicPolicy =
         !next.equals(statements(bucket, before))
             && next.stream().anyMatch(Policy.Statement::isOpen);
-    boolean unblocks =
+    boolean liftsPublicAccessBlock =
         Stream.<Predicate<PublicAccessBlock>>of(
                 PublicAccessBlock::ignorePublicAcls, PublicAccessBlock::restrictPublicBuckets)
             .anyMatch(flag -> before.blocks(flag) && !after.blocks(flag));
@@ -80,10 +80,10 @@ record DisabledCapabilityCheck(DisabledCapabilities disabledCapabilities) {
             .anyMatch(it ->
                 it.allows()
                     && (DESTROYING.stream().anyMatch(it::has)
-                        || (asAtMinio && it.has(S3Action.DELETE_OBJECT))))) {
+                        || (usesMinioDialect && it.has(S3Action.DELETE_OBJECT))))) {
       require(caller, Capability.DESTROY);
     }
-    if (opens || unblocks) {
+    if (changesPublicPolicy || liftsPublicAccessBlock) {
       require(caller, Capability.PUBLIC);
     }
   }
@@ -97,7 +97,7 @@ record DisabledCapabilityCheck(DisabledCapabilities disabledCapabilities) {
   }
 
   void require(Caller caller, Capability capability) {
-    if (disabledCapabilities.from(caller, capability)) {
+    if (disabledCapabilities.isDisabledFor(caller, capability)) {
       throw DisabledCapabilities.refusal(capability);
     }
   }

@@ -72,10 +72,10 @@ public record ImportedSettings(Access access, S3Guard s3, AccessRules rules, Rec
   }
 
   public void addTo(Handlers handlers) {
-    handlers.add(ImportOperations.SET_SETTINGS, this::carry);
+    handlers.add(ImportOperations.SET_SETTINGS, this::importSettings);
   }
 
-  private SettingDifferences carry(Caller caller, SettingsImport request) {
+  private SettingDifferences importSettings(Caller caller, SettingsImport request) {
     Bucket bucket = access.as(caller).files().objects().bucket(request.bucket());
     ImportState before =
         records
@@ -89,19 +89,19 @@ public record ImportedSettings(Access access, S3Guard s3, AccessRules rules, Rec
             .limit(2)
             .toList();
     Map<String, String> digests = new TreeMap<>(before.digests());
-    SourceSettings wanted =
+    SourceSettings sourceSettings =
         RecordJson.request(request.settings().getBytes(UTF_8), Map.of(), SourceSettings.class);
-    SourceSettings present = present(caller, bucket);
+    SourceSettings current = present(caller, bucket);
     List<SettingDifference> differences = new ArrayList<>();
     boolean fromMinio = request.dialect().equals(Optional.of(Dialect.MINIO));
     boolean asAtMinio = rules.latest(bucket.name()).usesMinioDialect();
     if (fromMinio
         && !asAtMinio
         && sources.size() == 1
-        && mayTakeDialect(request, present, digests)) {
+        && maySwitchDialect(request, current, digests)) {
       asAtMinio = true;
       digests.put(DIALECT, Dialect.MINIO.name());
-      present
+      current
           .policy()
           .ifPresent(
               _ -> differences.add(new SettingDifference(BucketSetting.POLICY, Optional.empty())));
@@ -113,29 +113,30 @@ public record ImportedSettings(Access access, S3Guard s3, AccessRules rules, Rec
       if (request.skipped().contains(setting)) {
         continue;
       }
-      String here = digest(setting, present);
-      String there = digest(setting, wanted);
+      String localDigest = digest(setting, current);
+      String sourceDigest = digest(setting, sourceSettings);
       Optional<String> refusal = Optional.empty();
-      if (!here.equals(there)) {
+      if (!localDigest.equals(sourceDigest)) {
         if (sources.size() > 1) {
           refusal = Optional.of("several buckets were imported into this one");
-        } else if (!here.equals(digests.getOrDefault(setting.name(), digest(setting, UNSET)))) {
+        } else if (!localDigest.equals(
+            digests.getOrDefault(setting.name(), digest(setting, UNSET)))) {
           refusal = Optional.of("the bucket has a setting of its own in Millrace");
-        } else if (request.shared() && endangersOthers(setting, here, there)) {
+        } else if (request.shared() && endangersOthers(setting, localDigest, sourceDigest)) {
           refusal = Optional.of("it would also apply to files that were not imported");
         } else if (setting == BucketSetting.POLICY
-            && wanted.policy().isPresent()
+            && sourceSettings.policy().isPresent()
             && fromMinio != asAtMinio) {
           refusal =
               Optional.of(
                   "it would behave differently here, because the bucket's policy dialect differs from the source's: see 'millrace policies dialect'");
         } else {
-          refusal = attempt(caller, setting, request, wanted);
+          refusal = tryApply(caller, setting, request, sourceSettings);
         }
         differences.add(new SettingDifference(setting, refusal));
       }
       if (refusal.isEmpty()) {
-        digests.put(setting.name(), there);
+        digests.put(setting.name(), sourceDigest);
       }
     }
     var after = new ImportState(bucket.id(), sources, digests);
@@ -151,13 +152,13 @@ public record ImportedSettings(Access access, S3Guard s3, AccessRules rules, Rec
 
   /// Whether the import may switch the bucket to MinIO's dialect. It may not if a policy set in
   /// Millrace would stop applying to every caller, or if other files would lose their ACL headers.
-  private boolean mayTakeDialect(
-      SettingsImport request, SourceSettings present, Map<String, String> digests) {
+  private boolean maySwitchDialect(
+      SettingsImport request, SourceSettings current, Map<String, String> digests) {
     BucketSetting policy = BucketSetting.POLICY;
     return !digests.containsKey(DIALECT)
-        && (present.policy().isEmpty()
+        && (current.policy().isEmpty()
             ? !request.shared()
-            : digest(policy, present).equals(digests.get(policy.name())))
+            : digest(policy, current).equals(digests.get(policy.name())))
         && rules.hasDialects();
   }
 
@@ -165,13 +166,14 @@ public record ImportedSettings(Access access, S3Guard s3, AccessRules rules, Rec
   /// Updating a policy that was itself imported doesn't count, because the change at the source may
   /// take access away.
   ///
-  /// @param here the digest of the setting in Millrace
-  /// @param there the digest of the setting at the source
-  private static boolean endangersOthers(BucketSetting setting, String here, String there) {
+  /// @param localDigest the digest of the setting in Millrace
+  /// @param sourceDigest the digest of the setting at the source
+  private static boolean endangersOthers(
+      BucketSetting setting, String localDigest, String sourceDigest) {
     return switch (setting) {
       case LIFECYCLE_RULES, SUSPENDED_VERSIONING, DEFAULT_RETENTION ->
-          !there.equals(digest(setting, UNSET));
-      case POLICY -> here.equals(digest(setting, UNSET));
+          !sourceDigest.equals(digest(setting, UNSET));
+      case POLICY -> localDigest.equals(digest(setting, UNSET));
       case PUBLIC_ACCESS_BLOCK, CORS_RULES, BUCKET_TAGS -> false;
     };
   }
@@ -220,10 +222,10 @@ public record ImportedSettings(Access access, S3Guard s3, AccessRules rules, Rec
   }
 
   /// Applies a setting, and returns the reason if Millrace rejects it.
-  private Optional<String> attempt(
-      Caller caller, BucketSetting setting, SettingsImport request, SourceSettings wanted) {
+  private Optional<String> tryApply(
+      Caller caller, BucketSetting setting, SettingsImport request, SourceSettings sourceSettings) {
     try {
-      Runnable change = change(caller, setting, request.bucket(), wanted);
+      Runnable change = prepareChange(caller, setting, request.bucket(), sourceSettings);
       if (!request.dryRun()) {
         change.run();
       }
@@ -236,8 +238,8 @@ public record ImportedSettings(Access access, S3Guard s3, AccessRules rules, Rec
     }
   }
 
-  private Runnable change(
-      Caller caller, BucketSetting setting, BucketName bucket, SourceSettings wanted) {
+  private Runnable prepareChange(
+      Caller caller, BucketSetting setting, BucketName bucket, SourceSettings sourceSettings) {
     Millrace millrace = access.as(caller);
     ObjectStore objects = millrace.files().objects();
     return switch (setting) {
@@ -247,21 +249,26 @@ public record ImportedSettings(Access access, S3Guard s3, AccessRules rules, Rec
                   bucket,
                   it ->
                       it.with(
-                          wanted.suspended()
+                          sourceSettings.suspended()
                               ? BucketSettings.Versioning.SUSPENDED
                               : BucketSettings.Versioning.ENABLED));
       case DEFAULT_RETENTION ->
-          () -> objects.configure(bucket, it -> it.locking(wanted.retention()));
+          () -> objects.configure(bucket, it -> it.locking(sourceSettings.retention()));
       case PUBLIC_ACCESS_BLOCK ->
           () ->
               s3.change(
-                  caller, bucket, "set-public-access-block", it -> it.withBlock(wanted.block()));
+                  caller,
+                  bucket,
+                  "set-public-access-block",
+                  it -> it.withBlock(sourceSettings.block()));
       case POLICY ->
-          policyChange(caller, bucket, wanted.policy().map(json -> s3.policy(bucket, json)));
+          policyChange(
+              caller, bucket, sourceSettings.policy().map(json -> s3.policy(bucket, json)));
       case CORS_RULES ->
-          () -> s3.change(caller, bucket, "set-cors", it -> it.withCors(wanted.cors()));
-      case LIFECYCLE_RULES -> () -> millrace.bucketRules().setLifecycle(bucket, wanted.lifecycle());
-      case BUCKET_TAGS -> () -> millrace.bucketRules().setTags(bucket, wanted.tags());
+          () -> s3.change(caller, bucket, "set-cors", it -> it.withCors(sourceSettings.cors()));
+      case LIFECYCLE_RULES ->
+          () -> millrace.bucketRules().setLifecycle(bucket, sourceSettings.lifecycle());
+      case BUCKET_TAGS -> () -> millrace.bucketRules().setTags(bucket, sourceSettings.tags());
     };
   }
 

@@ -81,13 +81,13 @@ public record ImportedVersions(Catalog catalog, Function<Caller, Files> files, A
         Imports.prepare(
             objects, new ImportOperations.TargetBucket(needs.bucket(), needs.versions()));
     BucketSettings settings = objects.bucket(needs.bucket()).settings();
-    if (!meeting(needs, settings).equals(settings)) {
-      var _ = objects.configure(needs.bucket(), before -> meeting(needs, before));
+    if (!withNeedsMet(needs, settings).equals(settings)) {
+      var _ = objects.configure(needs.bucket(), before -> withNeedsMet(needs, before));
     }
   }
 
   /// Returns the settings with versioning and object lock turned on where the import needs them.
-  private static BucketSettings meeting(ImportNeeds needs, BucketSettings settings) {
+  private static BucketSettings withNeedsMet(ImportNeeds needs, BucketSettings settings) {
     BucketSettings enabled = settings.with(BucketSettings.Versioning.ENABLED);
     if (needs.locks()) {
       return enabled.locking(settings.defaultRetention());
@@ -98,11 +98,11 @@ public record ImportedVersions(Catalog catalog, Function<Caller, Files> files, A
   }
 
   private HistoryPage history(Caller caller, HistoryRequest request) {
-    Files own = files.apply(caller);
+    Files callerFiles = files.apply(caller);
     Page<VersionInfo> page;
     try {
       page =
-          own.versions(
+          callerFiles.versions(
               request.bucket(),
               request.key(),
               request.after(),
@@ -114,7 +114,7 @@ public record ImportedVersions(Catalog catalog, Function<Caller, Files> files, A
       return new HistoryPage(List.of(), true);
     }
     List<ObjectRef> lost =
-        own.lost(
+        callerFiles.lost(
             page.entries().stream()
                 .filter(ObjectInfo.class::isInstance)
                 .map(VersionInfo::ref)

@@ -27,23 +27,24 @@ public final class Imports {
   /// @param objects returns an administrator's object store
   public static void addTo(Handlers handlers, Function<Caller, ObjectStore> objects) {
     handlers.add(
-        ImportOperations.PREPARE, (caller, wanted) -> prepare(objects.apply(caller), wanted));
-    handlers.add(ImportOperations.MARK, (caller, marker) -> mark(objects.apply(caller), marker));
+        ImportOperations.PREPARE, (caller, target) -> prepare(objects.apply(caller), target));
+    handlers.add(
+        ImportOperations.MARK, (caller, marker) -> addDeleteMarker(objects.apply(caller), marker));
   }
 
   /// Creates the target bucket unless it exists. It always sends a command, which a cluster rejects
   /// until all its nodes can store imported data.
-  static TargetBucket prepare(ObjectStore objects, TargetBucket wanted) {
+  static TargetBucket prepare(ObjectStore objects, TargetBucket target) {
 
-    var settings = wanted.versioned() ? BucketSettings.VERSIONED : BucketSettings.UNVERSIONED;
+    var settings = target.versioned() ? BucketSettings.VERSIONED : BucketSettings.UNVERSIONED;
     Bucket bucket =
         Failures.emptyOn(
-                ErrorCode.BUCKET_EXISTS, () -> objects.createBucket(wanted.bucket(), settings))
-            .orElseGet(() -> objects.bucket(wanted.bucket()));
+                ErrorCode.BUCKET_EXISTS, () -> objects.createBucket(target.bucket(), settings))
+            .orElseGet(() -> objects.bucket(target.bucket()));
     return new TargetBucket(bucket.name(), !bucket.settings().replaces());
   }
 
-  private static Operation.None mark(ObjectStore objects, Marker marker) {
+  private static Operation.None addDeleteMarker(ObjectStore objects, Marker marker) {
     if (objects.bucket(marker.bucket()).settings().replaces()) {
       throw new MillraceException(
           ErrorCode.PRECONDITION_FAILED,

@@ -43,20 +43,20 @@ final class MinioPolicy {
   /// Recognizes the resources that MinIO applies to a bucket itself, such as `photos`, `pho*` and
   /// `photos/*`. MinIO matches a wildcard pattern against `BUCKET/`, and a plain name also against
   /// `BUCKET`.
-  private static final Pattern OF_BUCKETS = Pattern.compile("[^/*?]+|[^/]*\\*|[^/]+/\\**");
+  private static final Pattern BUCKET_RESOURCE = Pattern.compile("[^/*?]+|[^/]*\\*|[^/]+/\\**");
 
   private final ObjectNode result = JsonNodeFactory.instance.objectNode();
   private final ArrayNode statements = result.putArray("Statement");
-  private final Consumer<String> differences;
+  private final Consumer<String> reportDifference;
 
-  private MinioPolicy(Consumer<String> differences) {
-    this.differences = differences;
+  private MinioPolicy(Consumer<String> reportDifference) {
+    this.reportDifference = reportDifference;
   }
 
   /// Implements [PolicyRules#fromMinio].
-  static String translate(String json, Consumer<String> differences) {
+  static String translate(String json, Consumer<String> reportDifference) {
     String text = json.replace("${aws:userid}", Policy.USER_NAME);
-    var policy = new MinioPolicy(differences);
+    var policy = new MinioPolicy(reportDifference);
     values(RecordJson.read(text.getBytes(UTF_8), JsonNode.class).path("Statement"))
         .forEach(policy::add);
     if (policy.statements.isEmpty()) {
@@ -115,7 +115,7 @@ final class MinioPolicy {
     List<String> unknown =
         texts(source.path("Action")).stream().filter(pattern -> !isServed(pattern)).toList();
     if (!unknown.isEmpty()) {
-      differences.accept(
+      reportDifference.accept(
           String.join(", ", unknown)
               + ": no such action here"
               + (allows && unknown.contains("admin:*")
@@ -124,10 +124,10 @@ final class MinioPolicy {
     }
     List<String> unsupported = new ArrayList<>();
     List<String> resources = resources(source, unsupported);
-    ObjectNode head = result.objectNode().put("Effect", allows ? "Allow" : "Deny");
-    copyConditions(source, head, unsupported);
+    ObjectNode effectAndConditions = result.objectNode().put("Effect", allows ? "Allow" : "Deny");
+    copyConditions(source, effectAndConditions, unsupported);
     if (!unsupported.isEmpty()) {
-      differences.accept(
+      reportDifference.accept(
           String.join(", ", unsupported)
               + ": not supported, so "
               + (allows ? "that Allow is left out" : "that Deny applies without this limit"));
@@ -136,28 +136,31 @@ final class MinioPolicy {
       }
     }
     List<S3Action> actions =
-        Stream.of(S3Action.values()).filter(it -> decides(source, allows, it)).toList();
+        Stream.of(S3Action.values()).filter(it -> coversAction(source, allows, it)).toList();
     List<String> buckets =
         resources.stream()
-            .filter(it -> OF_BUCKETS.matcher(it).matches() || (!allows && !it.contains("/")))
+            .filter(it -> BUCKET_RESOURCE.matcher(it).matches() || (!allows && !it.contains("/")))
             .map(it -> it.split("/", 2)[0])
             .distinct()
             .toList();
-    write(head, actions.stream().filter(it -> !it.need().onObject()), buckets.stream());
-    write(
-        head,
+    addStatement(
+        effectAndConditions,
+        actions.stream().filter(it -> !it.need().onObject()),
+        buckets.stream());
+    addStatement(
+        effectAndConditions,
         actions.stream().filter(MinioActions::byObject),
         resources.stream().filter(it -> it.matches("(?s).*(\\*.*|/.+)")));
     // These actions apply to objects here, but MinIO authorizes them by bucket, so the resource
     // becomes `BUCKET/*`. An Allow skips bucket patterns with a wildcard inside the name, which
     // could then also match part of a key.
-    write(
-        head,
+    addStatement(
+        effectAndConditions,
         actions.stream().filter(it -> it.need().onObject() && !MinioActions.byObject(it)),
         buckets.stream().filter(it -> !allows || it.matches("[^*?]*\\**")).map(it -> it + "/*"));
   }
 
-  private static boolean decides(JsonNode source, boolean allows, S3Action action) {
+  private static boolean coversAction(JsonNode source, boolean allows, S3Action action) {
     List<String> named = texts(source.path("Action"));
     List<String> excepted = texts(source.path("NotAction"));
     if (named.isEmpty() && excepted.isEmpty()) {
@@ -234,8 +237,9 @@ final class MinioPolicy {
     return text.replace(Policy.USER_NAME, "").contains("${");
   }
 
-  private void write(ObjectNode head, Stream<S3Action> actions, Stream<String> resources) {
-    ObjectNode statement = head.deepCopy();
+  private void addStatement(
+      ObjectNode effectAndConditions, Stream<S3Action> actions, Stream<String> resources) {
+    ObjectNode statement = effectAndConditions.deepCopy();
     actions
         .map(it -> it == S3Action.TAG_NEW_OBJECT ? Policy.TAG_NEW_OBJECT : it.policyName())
         .distinct()

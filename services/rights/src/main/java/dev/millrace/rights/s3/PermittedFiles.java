@@ -40,7 +40,7 @@ record PermittedFiles(S3Permit permit) implements Files {
   public ObjectInfo stat(ObjectRef ref) {
     ObjectInfo info =
         permit.onVersion(ref, S3Action.GET_OBJECT_ACL, S3Action.PUT_OBJECT_ACL).files().stat(ref);
-    permit.found(ref, info.ref());
+    permit.recordLookup(ref, info.ref());
     return info;
   }
 

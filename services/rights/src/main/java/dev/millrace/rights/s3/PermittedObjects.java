@@ -92,10 +92,12 @@ record PermittedObjects(S3Permit permit) implements ObjectStore {
             PUT_BUCKET_VERSIONING,
             PUT_ENCRYPTION_CONFIGURATION,
             PUT_BUCKET_OBJECT_LOCK_CONFIGURATION);
-    return objects(backend).configure(name, before -> checked(name, before, change.apply(before)));
+    return objects(backend)
+        .configure(name, before -> authorizeChanges(name, before, change.apply(before)));
   }
 
-  private BucketSettings checked(BucketName name, BucketSettings before, BucketSettings after) {
+  private BucketSettings authorizeChanges(
+      BucketName name, BucketSettings before, BucketSettings after) {
     if (before.versioning() != after.versioning()) {
       permit.onBucket(name, PUT_BUCKET_VERSIONING);
       if (after.replaces()) {
@@ -115,19 +117,19 @@ record PermittedObjects(S3Permit permit) implements ObjectStore {
   @Override
   public ObjectInfo put(NewObject object, Body body, ObjectCondition condition) {
     requireReadFor(condition, ObjectRef.current(object.bucket(), object.key()));
-    return writing(object).put(object, body, condition);
+    return authorizeWrite(object).put(object, body, condition);
   }
 
   @Override
   public ObjectInfo copy(ObjectRef source, NewObject object, ObjectCondition condition) {
     permit.onFound(source, GET_OBJECT);
     requireReadFor(condition, ObjectRef.current(object.bucket(), object.key()));
-    return writing(object).copy(source, object, condition);
+    return authorizeWrite(object).copy(source, object, condition);
   }
 
   /// Requires permission to write an object. Setting a new version's tags, lock or grants requires
   /// separate actions.
-  private ObjectStore writing(NewObject object) {
+  private ObjectStore authorizeWrite(NewObject object) {
     BucketName bucket = object.bucket();
     String key = object.key().value();
     ObjectDetails details = object.details();
@@ -140,13 +142,13 @@ record PermittedObjects(S3Permit permit) implements ObjectStore {
     if (details.lock().legalHold()) {
       permit.onKey(bucket, key, PUT_OBJECT_LEGAL_HOLD);
     }
-    if (Acl.parse(details.acl()).filter(acl -> shares(acl, bucket)).isPresent()) {
+    if (Acl.parse(details.acl()).filter(acl -> grantsToOthers(acl, bucket)).isPresent()) {
       permit.onKey(bucket, key, SHARE_NEW_OBJECT);
     }
     return objects(permit.onKey(bucket, key, PUT_OBJECT));
   }
 
-  private boolean shares(Acl acl, BucketName bucket) {
+  private boolean grantsToOthers(Acl acl, BucketName bucket) {
     return acl.entries().stream()
         .map(Acl.Entry::grantee)
         .anyMatch(to -> !to.equals(acl.owner()) && !to.equals(permit.ownerOf(bucket)));
@@ -168,7 +170,7 @@ record PermittedObjects(S3Permit permit) implements ObjectStore {
             : permit.onVersion(
                 ref, GET_OBJECT, GET_OBJECT_TAGGING, GET_OBJECT_RETENTION, GET_OBJECT_LEGAL_HOLD);
     Found found = objects(backend).find(ref);
-    permit.found(ref, found.info().ref());
+    permit.recordLookup(ref, found.info().ref());
     return new Found() {
       @Override
       public VersionInfo info() {
@@ -221,7 +223,7 @@ record PermittedObjects(S3Permit permit) implements ObjectStore {
 
   @Override
   public MultipartUpload begin(NewObject object) {
-    return new Upload(writing(object).begin(object), object.bucket(), object.key(), this);
+    return new Upload(authorizeWrite(object).begin(object), object.bucket(), object.key(), this);
   }
 
   @Override
@@ -229,7 +231,7 @@ record PermittedObjects(S3Permit permit) implements ObjectStore {
     Millrace backend =
         permit.onKey(
             bucket, key.value(), PUT_OBJECT, ABORT_MULTIPART_UPLOAD, LIST_MULTIPART_UPLOAD_PARTS);
-    permit.askedForUpload(new ObjectRef(bucket, key, Optional.of(id)));
+    permit.recordUploadVersion(new ObjectRef(bucket, key, Optional.of(id)));
     return new Upload(objects(backend).upload(bucket, key, id), bucket, key, this);
   }
 
@@ -243,7 +245,7 @@ record PermittedObjects(S3Permit permit) implements ObjectStore {
   private record Upload(
       MultipartUpload upload, BucketName bucket, ObjectKey key, PermittedObjects objects)
       implements MultipartUpload {
-    private MultipartUpload with(S3Action action) {
+    private MultipartUpload authorizedFor(S3Action action) {
       objects.permit.onKey(bucket, key.value(), action);
       return upload;
     }
@@ -260,24 +262,24 @@ record PermittedObjects(S3Permit permit) implements ObjectStore {
 
     @Override
     public Part put(int number, Body body, Optional<Bytes> customerKey) {
-      return with(PUT_OBJECT).put(number, body, customerKey);
+      return authorizedFor(PUT_OBJECT).put(number, body, customerKey);
     }
 
     @Override
     public Page<Part> parts(int after, int limit) {
-      return with(LIST_MULTIPART_UPLOAD_PARTS).parts(after, limit);
+      return authorizedFor(LIST_MULTIPART_UPLOAD_PARTS).parts(after, limit);
     }
 
     @Override
     public ObjectInfo complete(
         List<Integer> numbers, Function<List<Part>, Whole> check, ObjectCondition condition) {
       objects.requireReadFor(condition, ObjectRef.current(bucket, key));
-      return with(PUT_OBJECT).complete(numbers, check, condition);
+      return authorizedFor(PUT_OBJECT).complete(numbers, check, condition);
     }
 
     @Override
     public void abort() {
-      with(ABORT_MULTIPART_UPLOAD).abort();
+      authorizedFor(ABORT_MULTIPART_UPLOAD).abort();
     }
   }
 }

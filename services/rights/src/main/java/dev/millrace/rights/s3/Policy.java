@@ -37,7 +37,7 @@ record Policy(List<Statement> statements) {
   /// An action that covers only the tags sent with a put, which MinIO allows every writer to set.
   static final String TAG_NEW_OBJECT = "s3:tagnewobject";
 
-  private static final int KEY_POLICY_CHARS = 20 << 10;
+  private static final int MAX_KEY_POLICY_CHARS = 20 << 10;
   static final String ARN = "arn:aws:s3:::";
   static final String USER_NAME = "${aws:username}";
   private static final Pattern PRINCIPAL =
@@ -70,7 +70,7 @@ record Policy(List<Statement> statements) {
       Choice actions,
       Choice resources,
       List<Condition> conditions) {
-    private boolean isAbout(Caller caller) {
+    private boolean matchesPrincipal(Caller caller) {
       return principals.has(id -> id.equals("*") || id.equals(caller.id()));
     }
 
@@ -115,7 +115,7 @@ record Policy(List<Statement> statements) {
       // matches nothing.
       UnaryOperator<String> variables =
           text -> text.replace(USER_NAME, caller.signedIn() ? caller.name() : "\0");
-      return isAbout(caller)
+      return matchesPrincipal(caller)
           && has(action)
           && resources.has(pattern -> Wildcards.match(variables.apply(pattern), resource))
           && conditions.stream().allMatch(it -> it.holds(context.apply(it.key()), variables));
@@ -133,7 +133,7 @@ record Policy(List<Statement> statements) {
   /// hold.
   Stream<Statement> denials(Caller caller) {
     return statements.stream()
-        .filter(it -> !it.allows && it.isAbout(caller))
+        .filter(it -> !it.allows && it.matchesPrincipal(caller))
         .filter(it -> !(caller.confidential() && it.onlyWithoutHttps()));
   }
 
@@ -188,8 +188,8 @@ record Policy(List<Statement> statements) {
 
   /// Reads the policy of an access key, which has no principals and can name any bucket.
   static Policy ofKey(String json) {
-    if (json.length() > KEY_POLICY_CHARS) {
-      throw invalid("it has more than " + KEY_POLICY_CHARS + " characters");
+    if (json.length() > MAX_KEY_POLICY_CHARS) {
+      throw invalid("it has more than " + MAX_KEY_POLICY_CHARS + " characters");
     }
     return ofAccount(json);
   }

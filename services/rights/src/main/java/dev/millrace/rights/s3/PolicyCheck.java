@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 final class PolicyCheck {
   /// Bucket settings that AWS has and Millrace doesn't, each with a `Get` and a `Put` action. A
   /// `Deny` of these actions is accepted, because it misleads nobody.
-  private static final List<String> ONLY_AT_AWS =
+  private static final List<String> AWS_ONLY_BUCKET_SETTINGS =
       List.of(
           """
           AccelerateConfiguration AnalyticsConfiguration IntelligentTieringConfiguration \
@@ -26,7 +26,7 @@ final class PolicyCheck {
               .split(" ", -1));
 
   /// Actions on objects that AWS has and Millrace doesn't.
-  private static final List<String> ON_OBJECTS_AT_AWS =
+  private static final List<String> AWS_ONLY_OBJECT_ACTIONS =
       List.of(
           """
           GetObjectAttributes GetObjectVersionAttributes GetObjectTorrent GetObjectVersionTorrent \
@@ -43,8 +43,9 @@ final class PolicyCheck {
   private static Map<String, Boolean> actions() {
     Map<String, Boolean> all = new HashMap<>(Map.of("s3:DeleteBucketWebsite", false));
     Stream.of(S3Action.values()).forEach(it -> all.put(it.policyName(), it.need().onObject()));
-    ONLY_AT_AWS.forEach(it -> all.putAll(Map.of("s3:Get" + it, false, "s3:Put" + it, false)));
-    ON_OBJECTS_AT_AWS.forEach(it -> all.put("s3:" + it, true));
+    AWS_ONLY_BUCKET_SETTINGS.forEach(
+        it -> all.putAll(Map.of("s3:Get" + it, false, "s3:Put" + it, false)));
+    AWS_ONLY_OBJECT_ACTIONS.forEach(it -> all.put("s3:" + it, true));
     return all.entrySet().stream()
         .collect(
             Collectors.toUnmodifiableMap(
@@ -54,8 +55,8 @@ final class PolicyCheck {
   /// Whether a pattern matches an action that Millrace lacks.
   static boolean isOnlyAtAws(String pattern) {
     return Stream.concat(
-            ONLY_AT_AWS.stream().flatMap(it -> Stream.of("Get" + it, "Put" + it)),
-            ON_OBJECTS_AT_AWS.stream())
+            AWS_ONLY_BUCKET_SETTINGS.stream().flatMap(it -> Stream.of("Get" + it, "Put" + it)),
+            AWS_ONLY_OBJECT_ACTIONS.stream())
         .anyMatch(it -> Wildcards.match(pattern, "s3:" + it));
   }
 
@@ -84,11 +85,11 @@ final class PolicyCheck {
       return Optional.of("it names no account");
     }
     Policy.Choice actions = statement.actions();
-    List<Policy.Choice> each =
+    List<Policy.Choice> singleActions =
         actions.negated()
             ? List.of(actions)
             : actions.values().stream().map(it -> new Policy.Choice(List.of(it), false)).toList();
-    for (Policy.Choice action : each) {
+    for (Policy.Choice action : singleActions) {
       String name = action.negated() ? "its NotAction" : "'" + action.values().getFirst() + "'";
       List<Boolean> kinds =
           ON_OBJECT.entrySet().stream()
@@ -108,15 +109,15 @@ final class PolicyCheck {
   }
 
   private static boolean reaches(
-      Policy.Choice resources, boolean objects, Optional<BucketName> bucket) {
+      Policy.Choice resources, boolean onObjects, Optional<BucketName> bucket) {
     if (resources.negated()) {
       // Probe with a name that contains a NUL. No real key or bucket has one, so only a pattern
       // that covers every name can match it.
-      String any = bucket.map(BucketName::value).orElse("\0") + (objects ? "/\0" : "");
+      String probeName = bucket.map(BucketName::value).orElse("\0") + (onObjects ? "/\0" : "");
       return resources.has(
-          pattern -> (!objects || pattern.endsWith("*")) && Wildcards.match(pattern, any));
+          pattern -> (!onObjects || pattern.endsWith("*")) && Wildcards.match(pattern, probeName));
     }
     return resources.has(
-        pattern -> objects ? pattern.matches("(?s).*(\\*.*|/.+)") : !pattern.contains("/"));
+        pattern -> onObjects ? pattern.matches("(?s).*(\\*.*|/.+)") : !pattern.contains("/"));
   }
 }

@@ -46,8 +46,8 @@ final class PolicyFindings {
   private static AccessFinding finding(
       BucketFindings.Scope scope, Policy.Statement statement, String principal) {
     BucketName bucket = scope.reviewTarget().bucket();
-    boolean all = principal.equals("*");
-    boolean open = all && statement.isOpen();
+    boolean isWildcard = principal.equals("*");
+    boolean open = isWildcard && statement.isOpen();
     String who =
         scope
             .accounts()
@@ -63,11 +63,12 @@ final class PolicyFindings {
             bucket + "/",
             detail,
             statement.isOpen()
-                ? scope.suspended(block -> block.restrictPublicBuckets() && statement.isPublic())
+                ? scope.suspensionReason(
+                    block -> block.restrictPublicBuckets() && statement.isPublic())
                 : Optional.empty());
     return new AccessFinding(
         entry,
-        name -> all || name.equals(who),
+        name -> isWildcard || name.equals(who),
         Optional.of(() ->
             scope
                 .change()
@@ -82,7 +83,10 @@ final class PolicyFindings {
   }
 
   static List<String> denials(
-      ReviewTarget reviewTarget, Policy policy, Map<String, String> accounts, String all) {
+      ReviewTarget reviewTarget,
+      Policy policy,
+      Map<String, String> accounts,
+      String wildcardLabel) {
     List<String> texts = new ArrayList<>();
     for (Policy.Statement statement :
         policy.statements().stream().filter(it -> !it.allows()).toList()) {
@@ -92,7 +96,7 @@ final class PolicyFindings {
         Policy.Choice principals = statement.principals();
         List<String> names =
             principals.values().stream()
-                .map(id -> accounts.getOrDefault(id, id.equals("*") ? all : "no one"))
+                .map(id -> accounts.getOrDefault(id, id.equals("*") ? wildcardLabel : "no one"))
                 .toList();
         texts.add(
             "the policy of %s denies %s %s%s"
@@ -165,8 +169,8 @@ final class PolicyFindings {
     ArrayNode kept = root.putArray("Statement");
     for (int i = 0; i < nodes.size(); i++) {
       Policy.Statement statement = statements.get(i);
-      boolean meant = statement.allows() && describe(statement).equals(described);
-      if (!meant
+      boolean isTarget = statement.allows() && describe(statement).equals(described);
+      if (!isTarget
           || removePrincipal(
               (ObjectNode) nodes.get(i), statement.principals().values(), principal)) {
         kept.add(nodes.get(i));

@@ -37,7 +37,8 @@ record PolicyGrants(Policy policy) {
             .flatMap(pattern -> folder(pattern, bucket + "/").stream())
             .forEach(folder ->
                 ACTIONS.forEach((right, action) -> {
-                  if (statement.has(action) && (right != Right.READ || lists(bucket, folder))) {
+                  if (statement.has(action)
+                      && (right != Right.READ || allowsListing(bucket, folder))) {
                     rights.computeIfAbsent(folder, _ -> new HashSet<>()).add(right);
                   }
                 }));
@@ -58,18 +59,19 @@ record PolicyGrants(Policy policy) {
 
   /// Whether the policy allows listing a folder. A read grant includes listing, so it is given only
   /// if this holds.
-  private boolean lists(BucketName bucket, String folder) {
+  private boolean allowsListing(BucketName bucket, String folder) {
     return policy.statements().stream()
         .filter(it -> it.allows() && it.has(S3Action.LIST_BUCKET))
         .filter(it -> it.resources().has(pattern -> Wildcards.match(pattern, bucket.value())))
-        .anyMatch(it -> it.conditions().stream().allMatch(test -> holdsWithin(test, folder)));
+        .anyMatch(
+            it -> it.conditions().stream().allMatch(condition -> holdsWithin(condition, folder)));
   }
 
-  private static boolean holdsWithin(Condition test, String folder) {
-    return test.key().equals("s3:prefix")
-        && test.operator().equals("StringLike")
-        && !test.negated()
-        && test.values().stream().anyMatch(pattern -> covers(pattern, folder));
+  private static boolean holdsWithin(Condition condition, String folder) {
+    return condition.key().equals("s3:prefix")
+        && condition.operator().equals("StringLike")
+        && !condition.negated()
+        && condition.values().stream().anyMatch(pattern -> covers(pattern, folder));
   }
 
   /// Whether a pattern matches every text with this prefix.

@@ -102,7 +102,7 @@ public record PolicyMoves(Catalog catalog, AccessRules rules, Accounts accounts,
                     patterns.statement().allows() ? "Allow" : "Deny",
                     principals(patterns.statement(), policy),
                     Text.printable(pattern));
-        Optional<Exact> exact = exact(move, bucket, patterns, value);
+        Optional<Exact> exact = matchMovedName(move, bucket, patterns, value);
         if (exact.isPresent()) {
           effects.add(
               blockingReason(move, patterns, exact.get())
@@ -168,13 +168,13 @@ public record PolicyMoves(Catalog catalog, AccessRules rules, Accounts accounts,
         new Policy.Choice(List.of(pattern), false), ReviewTarget.of(scope));
   }
 
-  private static Optional<Exact> exact(
+  private static Optional<Exact> matchMovedName(
       Move move, BucketName bucket, Patterns patterns, String value) {
     if (!value.startsWith(patterns.head())) {
       return Optional.empty();
     }
     String key = value.substring(patterns.head().length());
-    String literal = literal(key);
+    String literal = literalPrefix(key);
     String path = literal.equals(key) ? key : literal.substring(0, literal.lastIndexOf('/') + 1);
     if (path.getBytes(UTF_8).length > Limits.KEY_BYTES) {
       return Optional.empty();
@@ -185,7 +185,7 @@ public record PolicyMoves(Catalog catalog, AccessRules rules, Accounts accounts,
   }
 
   /// Returns the part of `text` before its first wildcard or policy variable.
-  private static String literal(String text) {
+  private static String literalPrefix(String text) {
     return text.replaceFirst("(?s)([*?]|\\$\\{).*", "");
   }
 
@@ -196,7 +196,7 @@ public record PolicyMoves(Catalog catalog, AccessRules rules, Accounts accounts,
     if (move.leaveRights()) {
       return Optional.of("you chose to leave it");
     }
-    if (!isWritable(exact)) {
+    if (!canExpressNewName(exact)) {
       return Optional.of(
           to.bucket().equals(exact.from().bucket())
               ? "a policy would read the new name as a pattern"
@@ -211,9 +211,9 @@ public record PolicyMoves(Catalog catalog, AccessRules rules, Accounts accounts,
         : Optional.of("the destination already contains other files, or deleted ones");
   }
 
-  private static boolean isWritable(Exact exact) {
+  private static boolean canExpressNewName(Exact exact) {
     return exact.to().bucket().equals(exact.from().bucket())
-        && literal(exact.to().path()).equals(exact.to().path());
+        && literalPrefix(exact.to().path()).equals(exact.to().path());
   }
 
   @Override
@@ -236,7 +236,7 @@ public record PolicyMoves(Catalog catalog, AccessRules rules, Accounts accounts,
           boolean followed =
               patterns.restricts()
                   && !move.leaveRights()
-                  && isWritable(exact)
+                  && canExpressNewName(exact)
                   && patterns.values().contains(exact.moved());
           return followed && new UncheckedVersionLookup(catalog).isVacant(exact.from())
               ? List.of()
@@ -271,7 +271,7 @@ public record PolicyMoves(Catalog catalog, AccessRules rules, Accounts accounts,
       Set<String> next = new LinkedHashSet<>();
       for (String value : patterns.values()) {
         next.addAll(
-            exact(move, bucket, patterns, value)
+            matchMovedName(move, bucket, patterns, value)
                 .map(it -> rewrite.of(patterns, value, it))
                 .orElse(List.of(value)));
       }

@@ -37,18 +37,19 @@ public final class RestoredBuckets {
   /// Suspends the access that buckets grant, and returns the names of the buckets that were
   /// changed.
   public static List<String> suspend(Catalog restored) {
-    Set<BucketName> withPublicFiles = withPublicFiles(restored);
+    Set<BucketName> withPublicFiles = bucketsWithPublicFiles(restored);
     List<String> changed = new ArrayList<>();
     var records = new Records(restored);
-    Map<String, AccessRules.Stored> left = new HashMap<>();
-    records.all(AccessRules.KIND, "").forEach(row -> left.put(row.key(), row.value()));
+    Map<String, AccessRules.Stored> remainingRecords = new HashMap<>();
+    records.all(AccessRules.KIND, "").forEach(row -> remainingRecords.put(row.key(), row.value()));
     for (Bucket bucket : CatalogQuery.ListBuckets.all(restored::query).toList()) {
       String name = bucket.name().value();
       AccessRules.Stored before =
-          Optional.ofNullable(left.remove(name))
+          Optional.ofNullable(remainingRecords.remove(name))
               .filter(it -> it.bucketId() == bucket.id())
               .orElse(new AccessRules.Stored(bucket.id(), BucketAccess.NONE, Optional.empty()));
-      BucketAccess closed = closed(before.access(), withPublicFiles.contains(bucket.name()));
+      BucketAccess closed =
+          withoutGrantedAccess(before.access(), withPublicFiles.contains(bucket.name()));
       if (!closed.equals(before.access())) {
         new Suspensions(restored)
             .suspend(
@@ -61,14 +62,14 @@ public final class RestoredBuckets {
       }
     }
     // The remaining records belong to deleted buckets.
-    left.keySet().forEach(name -> records.change(AccessRules.KIND.delete(name)));
+    remainingRecords.keySet().forEach(name -> records.change(AccessRules.KIND.delete(name)));
     return changed;
   }
 
-  private static BucketAccess closed(BucketAccess access, boolean hasPublicFiles) {
+  private static BucketAccess withoutGrantedAccess(BucketAccess access, boolean hasPublicFiles) {
     BucketAccess closed =
         access
-            .withPolicy(access.policy().flatMap(RestoredBuckets::denials))
+            .withPolicy(access.policy().flatMap(RestoredBuckets::onlyDenyStatements))
             .withAcl(
                 access.acl().grantsToOthers() ? Acl.ofOwner(access.acl().owner()) : access.acl());
     var block =
@@ -84,7 +85,7 @@ public final class RestoredBuckets {
         : closed;
   }
 
-  private static Optional<BucketAccess.Policy> denials(BucketAccess.Policy policy) {
+  private static Optional<BucketAccess.Policy> onlyDenyStatements(BucketAccess.Policy policy) {
     ObjectNode root = RecordJson.read(policy.json().getBytes(UTF_8), ObjectNode.class);
     JsonNode statements = root.path("Statement");
     List<JsonNode> all =
@@ -100,7 +101,7 @@ public final class RestoredBuckets {
         : Optional.of(new BucketAccess.Policy(root.toString(), policy.accounts(), false));
   }
 
-  private static Set<BucketName> withPublicFiles(Catalog catalog) {
+  private static Set<BucketName> bucketsWithPublicFiles(Catalog catalog) {
     return Page.<StoredVersion>stream(
             last -> catalog.query(CatalogQuery.VersionsToRewrap.ofAnyKey(last.map(ObjectRef::of))))
         .filter(it -> Acl.parse(it.stored().details().acl()).filter(Acl::grantsToGroup).isPresent())

@@ -26,7 +26,7 @@ final class S3Authorization {
 
   /// The actions that manage a bucket policy. That policy can't deny them to the bucket's owners,
   /// so that they can't lock themselves out.
-  private static final Set<S3Action> ON_POLICY =
+  private static final Set<S3Action> BUCKET_POLICY_ACTIONS =
       EnumSet.of(
           S3Action.GET_BUCKET_POLICY, S3Action.PUT_BUCKET_POLICY, S3Action.DELETE_BUCKET_POLICY);
 
@@ -78,13 +78,15 @@ final class S3Authorization {
     if (!allowedByKeyPolicy() || deniedByAccountPolicy()) {
       return Verdict.DENIED;
     }
-    if (ON_POLICY.contains(attempt.action()) && owns(caller, attempt.bucket())) {
+    if (BUCKET_POLICY_ACTIONS.contains(attempt.action()) && owns(caller, attempt.bucket())) {
       return Verdict.ALLOWED;
     }
     if (inBucketPolicy(statement -> !statement.allows())) {
       return Verdict.DENIED;
     }
-    if (byRights() || (withinLimit() && (allowedByAccountPolicy() || byPolicy() || byAcl()))) {
+    if (allowedByRights()
+        || (withinLimit()
+            && (allowedByAccountPolicy() || allowedByBucketPolicy() || allowedByAcl()))) {
       return Verdict.ALLOWED;
     }
     return attempt.action().need() == S3Action.Need.LIST && hasAnyRight()
@@ -127,7 +129,7 @@ final class S3Authorization {
         .orElse(true);
   }
 
-  private boolean byPolicy() {
+  private boolean allowedByBucketPolicy() {
     boolean restricted = rules.access().blocks(PublicAccessBlock::restrictPublicBuckets);
     return inBucketPolicy(it ->
         it.allows()
@@ -160,10 +162,10 @@ final class S3Authorization {
 
   private boolean applies(Policy.Statement statement, S3Action action) {
     String resource = attempt.bucket() + (action.need().onObject() ? "/" + attempt.key() : "");
-    return statement.applies(caller, action, resource, this::values);
+    return statement.applies(caller, action, resource, this::conditionValues);
   }
 
-  private List<String> values(String key) {
+  private List<String> conditionValues(String key) {
     if (key.startsWith(EXISTING_TAG)) {
       return object.get().map(it -> it.tags().get(key.substring(EXISTING_TAG.length()))).stream()
           .toList();
@@ -176,7 +178,7 @@ final class S3Authorization {
     };
   }
 
-  private boolean byRights() {
+  private boolean allowedByRights() {
     return switch (attempt.action().need()) {
       case ACCOUNT -> false;
       case ANY_RIGHT -> hasAnyRight();
@@ -197,7 +199,7 @@ final class S3Authorization {
         || caller.grants().stream().anyMatch(it -> it.bucket().equals(attempt.bucket().value()));
   }
 
-  private boolean byAcl() {
+  private boolean allowedByAcl() {
     Acl bucket = rules.access().acl();
     return switch (attempt.action()) {
       case LIST_BUCKET, LIST_BUCKET_VERSIONS, LIST_BUCKET_MULTIPART_UPLOADS ->

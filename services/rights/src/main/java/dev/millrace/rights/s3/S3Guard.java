@@ -74,7 +74,7 @@ public final class S3Guard implements S3Access {
   private final Audit audit;
   private final BucketEvents events;
   private final Clock clock;
-  private final DisabledCapabilityCheck withheld;
+  private final DisabledCapabilityCheck capabilityCheck;
   private final ExpiringCache<String, Policy> keyPolicies;
   private final ExpiringCache<AttachedPolicies.OfAccount, Policy> accountPolicies;
   private volatile Dialect dialect = Dialect.AWS;
@@ -93,7 +93,7 @@ public final class S3Guard implements S3Access {
     this.rules = rules;
     this.audit = audit;
     this.clock = clock;
-    this.withheld = new DisabledCapabilityCheck(accounts.disabledCapabilities());
+    this.capabilityCheck = new DisabledCapabilityCheck(accounts.disabledCapabilities());
     this.accountPolicies = new ExpiringCache<>(clock);
     this.keyPolicies = new ExpiringCache<>(clock);
   }
@@ -161,7 +161,7 @@ public final class S3Guard implements S3Access {
 
   @Override
   public Millrace administration(Caller caller) {
-    if (!caller.administrator() || !accounts.administers(caller.credential())) {
+    if (!caller.administrator() || !accounts.isUnrestrictedAdministratorKey(caller.credential())) {
       audit.refused(caller, "configure", "mc admin");
       throw new MillraceException(
           ErrorCode.ACCESS_DENIED,
@@ -202,7 +202,7 @@ public final class S3Guard implements S3Access {
 
   @Override
   public void checkAcl(Caller caller, Acl acl) {
-    withheld.ofAcl(caller, acl);
+    capabilityCheck.checkAcl(caller, acl);
   }
 
   @Override
@@ -216,7 +216,7 @@ public final class S3Guard implements S3Access {
   }
 
   private S3Permit permitAfter(Caller caller, Attempt attempt, @Nullable S3Permit earlier) {
-    Runnable destroyCheck = () -> withheld.require(caller, Capability.DESTROY);
+    Runnable destroyCheck = () -> capabilityCheck.require(caller, Capability.DESTROY);
     return new S3Permit(attempt, backend(caller, attempt), rules, destroyCheck, earlier);
   }
 
@@ -228,17 +228,18 @@ public final class S3Guard implements S3Access {
           attempt.action() == S3Action.CREATE_BUCKET
               ? forNewBucket(caller, attempt)
               : inBucket(caller, attempt);
-      withheld.ofAction(caller, attempt.action(), () -> object(attempt).isPresent());
+      capabilityCheck.checkAction(caller, attempt.action(), () -> object(attempt).isPresent());
       return backend;
     } catch (MillraceException e) {
       if (e.code() == ErrorCode.ACCESS_DENIED && !PROBES.contains(attempt.action())) {
-        audit.refused(caller, word(attempt.action()), attempt.bucket() + "/" + attempt.key());
+        audit.refused(
+            caller, auditActionName(attempt.action()), attempt.bucket() + "/" + attempt.key());
       }
       throw e;
     }
   }
 
-  private static String word(S3Action action) {
+  private static String auditActionName(S3Action action) {
     return switch (action.need()) {
       case READ -> "read";
       case LIST, ANY_RIGHT, WRITE_PREFIX -> "list";
@@ -255,7 +256,7 @@ public final class S3Guard implements S3Access {
     S3Authorization authorization = authorization(caller, attempt, NO_RULES);
     // Tools such as rclone create their bucket before each upload, and must be told that it exists.
     if (authorization.hasAnyRight() && rules.exists(attempt.bucket())) {
-      return unchecked(caller);
+      return uncheckedBackend(caller);
     }
     if (caller.limit().isPresent() || !mayInNewBucket(caller, attempt)) {
       throw denied();
@@ -266,14 +267,14 @@ public final class S3Guard implements S3Access {
             caller, onBucket(S3Action.PUT_BUCKET_ACL, attempt.bucket(), attempt.context()))) {
       throw denied();
     }
-    withheld.require(caller, Capability.BUCKETS);
+    capabilityCheck.require(caller, Capability.BUCKETS);
     if (!caller.administrator() && caller.grants().size() >= MAX_GRANTS_BEFORE_NEW_BUCKET) {
       throw new MillraceException(
           ErrorCode.ACCESS_DENIED,
           "bucket: your account already has permissions in %s locations: remove a bucket first"
               .formatted(MAX_GRANTS_BEFORE_NEW_BUCKET));
     }
-    return unchecked(caller);
+    return uncheckedBackend(caller);
   }
 
   /// Any account may create a bucket, except that an account imported from MinIO needs a policy
@@ -316,13 +317,13 @@ public final class S3Guard implements S3Access {
       findBuckets.run();
     }
     S3Authorization.Verdict verdict = decide(caller, attempt, rulesOf(attempt.bucket()));
-    Caller present = caller;
+    Caller refreshedCaller = caller;
     if (verdict == S3Authorization.Verdict.DENIED) {
       // The caller may have just made the bucket, or changed its policy, at another gateway.
-      present = caller.signedIn() ? accounts.latestWithAccessKey(caller) : caller;
-      verdict = decide(present, attempt, rules.latest(attempt.bucket()));
+      refreshedCaller = caller.signedIn() ? accounts.latestWithAccessKey(caller) : caller;
+      verdict = decide(refreshedCaller, attempt, rules.latest(attempt.bucket()));
     }
-    if (verdict == S3Authorization.Verdict.DENIED && isPlainRead(present, attempt)) {
+    if (verdict == S3Authorization.Verdict.DENIED && isPlainRead(refreshedCaller, attempt)) {
       var read =
           new Attempt(
               S3Action.GET_OBJECT,
@@ -331,12 +332,12 @@ public final class S3Guard implements S3Access {
               attempt.version(),
               attempt.context(),
               attempt.found());
-      verdict = decide(present, read, rules.of(attempt.bucket()));
+      verdict = decide(refreshedCaller, read, rules.of(attempt.bucket()));
     }
     return switch (verdict) {
-      case ALLOWED -> unchecked(caller);
-      case ALLOWED_IN_PART -> access.as(present);
-      case DENIED -> throw refusal(present, attempt);
+      case ALLOWED -> uncheckedBackend(caller);
+      case ALLOWED_IN_PART -> access.as(refreshedCaller);
+      case DENIED -> throw refusal(refreshedCaller, attempt);
     };
   }
 
@@ -357,17 +358,19 @@ public final class S3Guard implements S3Access {
     };
   }
 
-  private S3Authorization.Verdict decide(Caller caller, Attempt attempt, AccessRules.Rules known) {
-    return authorization(caller, attempt, known).verdict();
+  private S3Authorization.Verdict decide(
+      Caller caller, Attempt attempt, AccessRules.Rules bucketRules) {
+    return authorization(caller, attempt, bucketRules).verdict();
   }
 
-  private S3Authorization authorization(Caller caller, Attempt attempt, AccessRules.Rules known) {
-    Map<Attempt, Optional<ObjectDetails>> once = new HashMap<>();
+  private S3Authorization authorization(
+      Caller caller, Attempt attempt, AccessRules.Rules bucketRules) {
+    Map<Attempt, Optional<ObjectDetails>> cachedDetails = new HashMap<>();
     return new S3Authorization(
         caller,
         attempt,
-        known,
-        () -> once.computeIfAbsent(attempt, this::object),
+        bucketRules,
+        () -> cachedDetails.computeIfAbsent(attempt, this::object),
         new S3Authorization.Bounds(
             caller.policy().map(json -> keyPolicies.get(json, Policy::ofKey)),
             accountPolicy(caller),
@@ -411,7 +414,7 @@ public final class S3Guard implements S3Access {
 
   /// Returns a backend without permission checks, because a policy or an ACL can allow what the
   /// caller's own permissions don't. The audit log still names the caller.
-  private Millrace unchecked(Caller caller) {
+  private Millrace uncheckedBackend(Caller caller) {
     String id = caller.signedIn() ? caller.id() : "anonymous";
     return access.as(
         new Caller(id, caller.name(), Role.ADMINISTRATOR, false, List.of(), caller.address()));
@@ -432,11 +435,12 @@ public final class S3Guard implements S3Access {
         .files()
         .buckets()
         .stream()
-        .filter(it -> shown(latest, it.name(), key -> ofTopListing(key, context)))
+        .filter(it -> isListedFor(latest, it.name(), key -> topLevelListingContext(key, context)))
         .toList();
   }
 
-  private boolean shown(Caller caller, BucketName bucket, Function<String, List<String>> context) {
+  private boolean isListedFor(
+      Caller caller, BucketName bucket, Function<String, List<String>> context) {
     boolean withinLimit = caller.limit().map(it -> it.reaches(bucket)).orElse(true);
     return Stream.of(
             S3Action.LIST_ALL_MY_BUCKETS, S3Action.LIST_BUCKET, S3Action.GET_BUCKET_LOCATION)
@@ -445,7 +449,7 @@ public final class S3Guard implements S3Access {
         .anyMatch(it -> it.hasAnyRight() || (withinLimit && it.allowedByAccountPolicy()));
   }
 
-  private static List<String> ofTopListing(
+  private static List<String> topLevelListingContext(
       String conditionKey, Function<String, List<String>> request) {
     return switch (conditionKey) {
       case "s3:prefix" -> List.of("");
@@ -483,11 +487,12 @@ public final class S3Guard implements S3Access {
     UnaryOperator<BucketAccess> checked =
         before -> {
           BucketAccess after = change.apply(before);
-          withheld.ofChange(caller, bucket, before, after, rules.latest(bucket).usesMinioDialect());
+          capabilityCheck.checkRuleChange(
+              caller, bucket, before, after, rules.latest(bucket).usesMinioDialect());
           return after;
         };
     rules.change(bucket, checked, audit.entry(caller, action, bucket.value()));
-    accounts.changed();
+    accounts.invalidateCaches();
   }
 
   @Override
@@ -511,7 +516,7 @@ public final class S3Guard implements S3Access {
 
   @Override
   public void changed() {
-    accounts.changed();
+    accounts.invalidateCaches();
     rules.forget();
   }
 

@@ -85,7 +85,7 @@ final class S3Permit implements Millrace {
   /// Requires one of these actions on the version that `ref` names. Allowing an action on the
   /// current version does not allow it on a named one, nor the other way round.
   Millrace onVersion(ObjectRef ref, S3Action... anyOf) {
-    return require(ref.bucket(), withVersions(anyOf), it -> names(it, ref));
+    return require(ref.bucket(), withVersions(anyOf), it -> targets(it, ref));
   }
 
   /// Like [#onVersion], but also accepts the exact version that a lookup has found.
@@ -94,9 +94,9 @@ final class S3Permit implements Millrace {
         ref.bucket(),
         withVersions(anyOf),
         it ->
-            names(it, ref)
+            targets(it, ref)
                 || resolved.stream()
-                    .anyMatch(found -> found.exact.equals(ref) && names(it, found.asked)));
+                    .anyMatch(found -> found.exact.equals(ref) && targets(it, found.asked)));
   }
 
   /// Requires either a listing that may include this version, or permission to read it.
@@ -113,12 +113,12 @@ final class S3Permit implements Millrace {
   }
 
   /// Notes the result of a look-up, for [#onFound].
-  void found(ObjectRef asked, ObjectRef exact) {
+  void recordLookup(ObjectRef asked, ObjectRef exact) {
     resolved.add(new Resolved(asked, exact));
   }
 
   /// Records the version that the request's multipart upload will become.
-  void askedForUpload(ObjectRef version) {
+  void recordUploadVersion(ObjectRef version) {
     uploads.add(version);
   }
 
@@ -130,7 +130,7 @@ final class S3Permit implements Millrace {
     return rules.of(bucket).access().acl().owner();
   }
 
-  private static boolean names(Attempt attempt, ObjectRef ref) {
+  private static boolean targets(Attempt attempt, ObjectRef ref) {
     return attempt.key().equals(ref.key().value()) && attempt.version().equals(ref.version());
   }
 

@@ -40,19 +40,19 @@ import java.util.stream.Stream;
 ///
 /// For each suspended volunteer, it cycles through the [index of its jobs][UncheckedJobs], one page
 /// at a time, and asks the catalog for each job's files. This also finds copies and restored
-/// versions. It pauses while it has [#NAMED_JOBS] jobs to report. A new leader starts again from
-/// the beginning.
+/// versions. It pauses while it has [#MAX_REPORTED_JOBS] jobs to report. A new leader starts again
+/// from the beginning.
 public final class UnverifiedResultSearch {
 
-  static final int NAMED_JOBS = 10;
+  static final int MAX_REPORTED_JOBS = 10;
   static final int PAGE_JOBS = 100;
 
-  private static final String ALERT = "results-unchecked/";
+  private static final String ALERT_KEY_PREFIX = "results-unchecked/";
 
   /// The search for the results of one suspended volunteer.
   private static final class Search {
     private final Map<JobId, Problem> problems = new LinkedHashMap<>();
-    private final Map<JobId, Entry> named = new LinkedHashMap<>();
+    private final Map<JobId, Entry> reportedJobs = new LinkedHashMap<>();
     private final String name;
     private Optional<JobId> indexedUpTo = Optional.empty();
     private Optional<String> cursor = Optional.empty();
@@ -65,7 +65,7 @@ public final class UnverifiedResultSearch {
     }
 
     boolean pending() {
-      return !complete && named.size() < NAMED_JOBS;
+      return !complete && reportedJobs.size() < MAX_REPORTED_JOBS;
     }
   }
 
@@ -88,7 +88,7 @@ public final class UnverifiedResultSearch {
   /// Finishes the running searches, and removes some of the records of jobs that no longer exist.
   public void step() {
     finishSearches();
-    sweep();
+    deleteRecordsOfRemovedJobs();
   }
 
   private void finishSearches() {
@@ -104,16 +104,16 @@ public final class UnverifiedResultSearch {
     List<Problem> problems = new ArrayList<>();
     for (Search search : searches.values()) {
       problems.addAll(search.problems.values());
-      if (search.named.size() == NAMED_JOBS) {
+      if (search.reportedJobs.size() == MAX_REPORTED_JOBS) {
         problems.add(
             new Problem(
-                "more results may contain unverified output from " + who(search),
+                "more results may contain unverified output from " + describeVolunteer(search),
                 "fix the results listed above, then run 'millrace health' again",
                 false));
       } else if (!search.complete) {
         problems.add(
             new Problem(
-                "still searching for unverified results from " + who(search),
+                "still searching for unverified results from " + describeVolunteer(search),
                 "run 'millrace health' again in a minute",
                 false));
       }
@@ -123,9 +123,9 @@ public final class UnverifiedResultSearch {
 
   /// Returns the report with these problems added at the start.
   ///
-  /// @param current whether to finish the searches first, however long that takes
-  public LedgerReport addTo(LedgerReport report, boolean current) {
-    if (current) {
+  /// @param finishFirst whether to finish the searches first, however long that takes
+  public LedgerReport addTo(LedgerReport report, boolean finishFirst) {
+    if (finishFirst) {
       finishSearches();
     }
     return new LedgerReport(
@@ -141,7 +141,7 @@ public final class UnverifiedResultSearch {
       Map<String, String> others, Map<String, String> before) {
     Map<String, String> alerts = new HashMap<>(others);
     for (Search search : searches.values()) {
-      String key = ALERT + search.name;
+      String key = ALERT_KEY_PREFIX + search.name;
       if (!search.problems.isEmpty()) {
         Problem first = search.problems.values().iterator().next();
         alerts.put(
@@ -162,8 +162,8 @@ public final class UnverifiedResultSearch {
     for (Row<History> row : volunteers.suspended()) {
       Search search = searches.computeIfAbsent(row.key(), _ -> new Search(row.value().name()));
       if (row.value().indexed() || indexOlderJobs(row, search)) {
-        List.copyOf(search.named.entrySet())
-            .forEach(entry -> look(search, entry.getKey(), entry.getValue()));
+        List.copyOf(search.reportedJobs.entrySet())
+            .forEach(entry -> checkJobFiles(search, entry.getKey(), entry.getValue()));
         searchPage(row.key(), search);
       }
       pending |= search.pending();
@@ -175,11 +175,11 @@ public final class UnverifiedResultSearch {
     String prefix = UncheckedJobs.key(volunteer, "");
     Page<Row<Entry>> page = records.list(INDEX, prefix, search.cursor, PAGE_JOBS);
     for (Row<Entry> row : page.entries()) {
-      if (search.named.size() == NAMED_JOBS) {
+      if (search.reportedJobs.size() == MAX_REPORTED_JOBS) {
         search.complete = false;
         return;
       }
-      look(search, JobId.parse(row.key().substring(prefix.length())), row.value());
+      checkJobFiles(search, JobId.parse(row.key().substring(prefix.length())), row.value());
       search.cursor = Optional.of(row.key());
     }
     if (page.last()) {
@@ -188,16 +188,16 @@ public final class UnverifiedResultSearch {
     }
   }
 
-  private void look(Search search, JobId job, Entry entry) {
+  private void checkJobFiles(Search search, JobId job, Entry entry) {
     Page<StoredVersion> files = catalog.query(new CatalogQuery.FindJobFile(job));
     if (files.entries().isEmpty()) {
-      search.named.remove(job);
+      search.reportedJobs.remove(job);
       search.problems.remove(job);
       return;
     }
     StoredVersion file = files.entries().getFirst();
     String name = file.bucket() + "/" + file.key();
-    search.named.put(job, entry);
+    search.reportedJobs.put(job, entry);
     search.problems.put(
         job,
         new Problem(
@@ -208,12 +208,12 @@ public final class UnverifiedResultSearch {
                 + (entry.certain()
                     ? " used unverified output from "
                     : " from release 0.2 used unverified output, possibly from ")
-                + who(search),
+                + describeVolunteer(search),
             "compute it again with: millrace verify --replace " + ToolCommand.quoted(name),
             false));
   }
 
-  private static String who(Search search) {
+  private static String describeVolunteer(Search search) {
     return "the suspended volunteer '" + search.name + "'";
   }
 
@@ -247,7 +247,7 @@ public final class UnverifiedResultSearch {
     return page.last();
   }
 
-  private synchronized void sweep() {
+  private synchronized void deleteRecordsOfRemovedJobs() {
     Page<Row<Sources>> page = records.list(SOURCES, "", sweptUpTo, PAGE_JOBS);
     List<JobId> jobs = page.entries().stream().map(row -> JobId.parse(row.key())).toList();
     Set<JobId> inUse = catalog.query(new CatalogQuery.JobsInUse(jobs));

@@ -46,7 +46,7 @@ public final class VolunteerAdmin {
 
   /// A volunteer counts as offline if its connection record hasn't been renewed for this long,
   /// which means that its gateway stopped without updating the record.
-  private static final long STALE_MILLIS = VolunteerRecords.PRESENCE_MILLIS * 5 / 2;
+  private static final long STALE_MILLIS = VolunteerRecords.PRESENCE_RENEWAL_MILLIS * 5 / 2;
 
   private final VolunteerRecords volunteers;
   private final Records records;
@@ -80,7 +80,7 @@ public final class VolunteerAdmin {
 
   /// Sets the source of the TLS certificate fingerprint that invitations include. It is called once
   /// this gateway is listening.
-  public void showCertificate(Supplier<Fingerprint> shown) {
+  public void setCertificateFingerprint(Supplier<Fingerprint> shown) {
     fingerprint = () -> Optional.of(shown.get().text().replace(":", ""));
   }
 
@@ -90,7 +90,7 @@ public final class VolunteerAdmin {
   }
 
   private Invitation add(Caller caller, String name) {
-    if (!name.matches(VolunteerRecords.NAME)) {
+    if (!name.matches(VolunteerRecords.NAME_REGEX)) {
       throw refusal(
           ErrorCode.INVALID_ARGUMENT,
           name,
@@ -102,7 +102,7 @@ public final class VolunteerAdmin {
     String token = name + ":" + Text.hex(secret);
     String id = new Id128(random.nextLong(), random.nextLong()).toString();
     Records.retrying(() -> {
-      requireFree(name);
+      requireCanAdd(name);
       records.change(
           TOKENS.create(name, new Token(id, VolunteerRecords.hash(token), clock.currentMillis())),
           REPUTATIONS.create(id, VolunteerReputation.NEW),
@@ -119,7 +119,7 @@ public final class VolunteerAdmin {
     return new Invitation(name, token, gateway.url(), gateway.fingerprint(), command);
   }
 
-  private void requireFree(String name) {
+  private void requireCanAdd(String name) {
     List<Row<Token>> all = records.all(TOKENS, "");
     if (all.stream().anyMatch(row -> row.key().equals(name))) {
       throw refusal(
@@ -139,7 +139,7 @@ public final class VolunteerAdmin {
     Records.retrying(() -> {
       Row<Token> row =
           Optional.of(name)
-              .filter(it -> it.matches(VolunteerRecords.NAME))
+              .filter(it -> it.matches(VolunteerRecords.NAME_REGEX))
               .flatMap(it -> records.get(TOKENS, it))
               .orElseThrow(() ->
                   refusal(

@@ -51,7 +51,7 @@ public final class VolunteerRecords implements VolunteerLedger {
   record Allowed(long bucketId) {}
 
   /// The connection of a volunteer, stored under its id. Its gateway renews it every
-  /// [#PRESENCE_MILLIS].
+  /// [#PRESENCE_RENEWAL_MILLIS].
   ///
   /// @param session distinguishes one connection from the next
   public record Presence(
@@ -69,7 +69,7 @@ public final class VolunteerRecords implements VolunteerLedger {
   /// The holder of a valid token.
   public record Holder(VolunteerId id, String name) {}
 
-  public static final long PRESENCE_MILLIS = 60_000;
+  public static final long PRESENCE_RENEWAL_MILLIS = 60_000;
 
   static final Kind<Token> TOKENS = new Kind<>("volunteer", Token.class, Kind.Access.GRANTS);
   static final Kind<VolunteerReputation> REPUTATIONS =
@@ -83,7 +83,7 @@ public final class VolunteerRecords implements VolunteerLedger {
 
   /// The pattern for volunteer names, which need no shell quoting and can't be mistaken for an
   /// option.
-  static final String NAME = "[a-z0-9][a-z0-9._-]{0,39}";
+  static final String NAME_REGEX = "[a-z0-9][a-z0-9._-]{0,39}";
 
   private final Catalog catalog;
   private final Records records;
@@ -115,7 +115,7 @@ public final class VolunteerRecords implements VolunteerLedger {
   public Holder authenticate(String token) {
     String name = token.substring(0, Math.max(0, token.indexOf(':')));
     return Optional.of(name)
-        .filter(it -> it.matches(NAME))
+        .filter(it -> it.matches(NAME_REGEX))
         .flatMap(it -> records.get(TOKENS, it))
         .map(Row::value)
         .filter(
@@ -249,7 +249,7 @@ public final class VolunteerRecords implements VolunteerLedger {
   }
 
   /// Records a new connection, replacing any earlier one.
-  public void arrive(VolunteerId id, Presence presence) {
+  public void recordConnection(VolunteerId id, Presence presence) {
     records.change(PRESENCES.put(id.toString(), presence));
   }
 

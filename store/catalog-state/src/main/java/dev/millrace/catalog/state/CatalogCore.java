@@ -58,8 +58,8 @@ public final class CatalogCore {
   /// Returns the feature format (the version of the stored data) that is in force: the highest of
   /// any executed entry, or the newest format if none has been recorded.
   public static int format(CatalogView view) {
-    long noted = new Rows(view).last(Rows.Counter.FORMAT);
-    return noted == 0 ? EntryCodec.FORMAT : Math.toIntExact(noted);
+    long recordedFormat = new Rows(view).last(Rows.Counter.FORMAT);
+    return recordedFormat == 0 ? EntryCodec.FORMAT : Math.toIntExact(recordedFormat);
   }
 
   /// An upper bound on the ids of all versions, jobs and entries in the catalog.
@@ -72,12 +72,12 @@ public final class CatalogCore {
   ///
   /// @throws MillraceException CORRUPT_CATALOG, IO_ERROR or DISK_FULL if the tables fail. None of
   ///   the entry has then been executed, and no later entry may be
-  public List<Outcome> apply(CatalogTables.Applied at, EntryCodec.Entry entry) {
-    if (at.index() <= tables.applied().index()) {
+  public List<Outcome> apply(CatalogTables.Applied position, EntryCodec.Entry entry) {
+    if (position.index() <= tables.applied().index()) {
       return List.of();
     }
     Overlay overlay = new Overlay(tables);
-    EntryTime time = time(entry, overlay);
+    EntryTime time = recordEntryTime(entry, overlay);
     var usage = new UsageCounter(overlay);
     RecordApplier applier = new RecordApplier(overlay, entry.format(), usage);
     if (entry.format() >= FeatureFormat.IDS
@@ -85,7 +85,7 @@ public final class CatalogCore {
       overlay.put(Table.META, Rows.Counter.FORMAT.key(), Keys.number(entry.format()));
       if (entry.format() >= FeatureFormat.INDEXES) {
         applier.indexJobs(); // A catalog with few jobs needs no further step.
-        usage.extend();
+        usage.countNextBatch();
       }
       if (entry.format() >= FeatureFormat.RELEASE_05) {
         GapRows.begin(overlay, time.millis());
@@ -101,16 +101,16 @@ public final class CatalogCore {
       outcomes.add(
           entry.ids().isEmpty()
               ? execution.get()
-              : sessions.once(entry.ids().get(i), command, execution));
+              : sessions.executeOnce(entry.ids().get(i), command, execution));
     }
     sessions.write();
     usage.write();
-    tables.write(overlay, at);
+    tables.write(overlay, position);
     return outcomes;
   }
 
   /// Returns the time at which an entry is executed, and records it in the tables.
-  private static EntryTime time(EntryCodec.Entry entry, Overlay overlay) {
+  private static EntryTime recordEntryTime(EntryCodec.Entry entry, Overlay overlay) {
     if (entry.format() < FeatureFormat.TIME) {
       return entry.time();
     }
@@ -124,9 +124,9 @@ public final class CatalogCore {
   }
 
   /// Marks an entry without commands, such as one of Raft's own, as applied.
-  public void skip(CatalogTables.Applied at) {
-    if (at.index() > tables.applied().index()) {
-      tables.write(new Overlay(tables), at);
+  public void skip(CatalogTables.Applied position) {
+    if (position.index() > tables.applied().index()) {
+      tables.write(new Overlay(tables), position);
     }
   }
 
@@ -146,7 +146,7 @@ public final class CatalogCore {
         outcome(() -> {
           Object result = new CommandDecider(overlay, time, format, records).decide(command);
           if (format < FeatureFormat.MOVES || !restores(command)) {
-            usage.admit(records);
+            usage.requireWithinQuotas(records);
           }
           return result;
         });
@@ -156,7 +156,7 @@ public final class CatalogCore {
         FeedRows.append(overlay, command, records, time.millis());
       }
       if (format >= FeatureFormat.RELEASE_05) {
-        GapRows.note(overlay, records);
+        GapRows.recordGaps(overlay, records);
       }
     }
     return time.explain(outcome);

@@ -39,7 +39,7 @@ import java.util.Set;
 final class CommandDecider {
   private final Rows rows;
   private final long timeMillis;
-  private final long lockMillis;
+  private final long lockCheckMillis;
   private final int format;
   private final List<CatalogRecord> records;
 
@@ -53,7 +53,7 @@ final class CommandDecider {
   CommandDecider(CatalogView view, EntryTime time, int format, List<CatalogRecord> records) {
     this.rows = new Rows(view);
     this.timeMillis = time.millis();
-    this.lockMillis = time.lockMillis();
+    this.lockCheckMillis = time.lockMillis();
     this.format = format;
     this.records = records;
   }
@@ -67,7 +67,7 @@ final class CommandDecider {
       case CatalogCommand.CreateBucket create ->
           createBucket(create.name(), create.policy(), BucketSettings.VERSIONED);
       case ObjectCommand<?> object ->
-          new ObjectRules(new ObjectState(this, rows, timeMillis, records), lockMillis)
+          new ObjectRules(new ObjectState(this, rows, timeMillis, records), lockCheckMillis)
               .decide(object);
       case CatalogCommand.DeleteBucket delete -> deleteBucket(delete);
       case CatalogCommand.CommitVersion commit -> commit(commit);
@@ -186,9 +186,9 @@ final class CommandDecider {
 
   private StoredVersion commit(CatalogCommand.CommitVersion commit) {
     Bucket bucket = rows.requireBucket(commit.bucket());
-    Optional<StoredVersion> there = storedBefore(bucket, commit.key(), commit.id());
-    if (there.isPresent()) {
-      return there.get();
+    Optional<StoredVersion> existing = findStoredVersion(bucket, commit.key(), commit.id());
+    if (existing.isPresent()) {
+      return existing.get();
     }
     checkPrecondition(bucket, commit.key(), commit.precondition());
     return newVersion(bucket, commit.key(), commit.id(), timeMillis, commit.stored());
@@ -223,7 +223,7 @@ final class CommandDecider {
   /// Adds a new version of a key, or returns the existing version that has this id.
   StoredVersion addVersion(
       Bucket bucket, ObjectKey key, VersionId id, long createdMillis, Stored stored) {
-    return storedBefore(bucket, key, id)
+    return findStoredVersion(bucket, key, id)
         .orElseGet(() -> newVersion(bucket, key, id, createdMillis, stored));
   }
 
@@ -232,7 +232,7 @@ final class CommandDecider {
 
     List<ObjectKey> added = new ArrayList<>();
     for (CatalogCommand.PublishedFile file : files) {
-      if (storedBefore(bucket, file.key(), file.versionId()).isEmpty()) {
+      if (findStoredVersion(bucket, file.key(), file.versionId()).isEmpty()) {
         newVersion(bucket, file.key(), file.versionId(), nextSequence(), timeMillis, file.stored());
         added.add(file.key());
       }
@@ -243,12 +243,12 @@ final class CommandDecider {
   }
 
   /// Returns the existing version that has this id, if any.
-  private Optional<StoredVersion> storedBefore(Bucket bucket, ObjectKey key, VersionId id) {
-    Optional<ObjectVersion> there = executedBefore(bucket, key, id);
-    if (there.isPresent() && !(there.get() instanceof StoredVersion)) {
+  private Optional<StoredVersion> findStoredVersion(Bucket bucket, ObjectKey key, VersionId id) {
+    Optional<ObjectVersion> existing = findVersionOrMarker(bucket, key, id);
+    if (existing.isPresent() && !(existing.get() instanceof StoredVersion)) {
       throw idTaken(id, bucket.name(), key);
     }
-    return there.map(StoredVersion.class::cast);
+    return existing.map(StoredVersion.class::cast);
   }
 
   private StoredVersion newVersion(
@@ -310,7 +310,7 @@ final class CommandDecider {
   }
 
   /// Returns the existing version or delete marker that has this id, if any.
-  private Optional<ObjectVersion> executedBefore(Bucket bucket, ObjectKey key, VersionId id) {
+  private Optional<ObjectVersion> findVersionOrMarker(Bucket bucket, ObjectKey key, VersionId id) {
     Optional<Rows.Place> place = rows.place(id);
     if (place.isPresent() && !place.get().of(bucket.id(), key.utf8())) {
       throw idTaken(id, bucket.name(), key);
@@ -337,9 +337,9 @@ final class CommandDecider {
         refuseLost(chunk.volume());
         checkedVolume = chunk.volumeNumber();
       }
-      if (rows.garbage(chunk)
+      if (rows.isGarbage(chunk)
           || rows.condemned(chunk).isPresent()
-          || (tooOld && rows.count(chunk) == 0)) {
+          || (tooOld && rows.referenceCount(chunk) == 0)) {
         throw new MillraceException(
             ErrorCode.CHUNK_GONE,
             "stored bytes: they were abandoned and are being freed: write them again");
@@ -358,9 +358,9 @@ final class CommandDecider {
 
   DeleteMarker addDeleteMarker(CatalogCommand.AddDeleteMarker add) {
     Bucket bucket = rows.requireBucket(add.bucket());
-    Optional<ObjectVersion> there = executedBefore(bucket, add.key(), add.id());
-    if (there.isPresent()) {
-      if (there.get() instanceof DeleteMarker marker) {
+    Optional<ObjectVersion> existing = findVersionOrMarker(bucket, add.key(), add.id());
+    if (existing.isPresent()) {
+      if (existing.get() instanceof DeleteMarker marker) {
         return marker;
       }
       throw idTaken(add.id(), add.bucket(), add.key());
@@ -388,14 +388,14 @@ final class CommandDecider {
             .orElseThrow(() ->
                 NotFoundErrors.version(
                     ObjectRefs.of(destroy.bucket(), destroy.key(), destroy.id())));
-    ObjectRules.requireUnlocked(version, lockMillis, false);
+    ObjectRules.requireUnlocked(version, lockCheckMillis, false);
     records.add(new CatalogRecord.VersionRemoved(bucket.id(), version));
     return Done.DONE;
   }
 
   private StoredVersion copy(CatalogCommand.CopyVersion copy) {
     Bucket target = rows.requireBucket(copy.bucket());
-    if (executedBefore(target, copy.key(), copy.id()).orElse(null)
+    if (findVersionOrMarker(target, copy.key(), copy.id()).orElse(null)
         instanceof StoredVersion version) {
       return version;
     }
@@ -451,7 +451,7 @@ final class CommandDecider {
 
   private Done forgetChunks(CatalogCommand.ForgetChunks forget) {
     for (ChunkId chunk : forget.chunks()) {
-      if (rows.garbage(chunk)) {
+      if (rows.isGarbage(chunk)) {
         records.add(new CatalogRecord.GarbageForgotten(chunk));
       }
     }
@@ -459,17 +459,17 @@ final class CommandDecider {
   }
 
   private Set<ChunkId> condemn(CatalogCommand.CondemnChunks condemn) {
-    List<ChunkId> unnamed =
+    List<ChunkId> unreferenced =
         condemn.chunks().stream()
-            .filter(chunk -> rows.count(chunk) == 0 && !rows.garbage(chunk))
+            .filter(chunk -> rows.referenceCount(chunk) == 0 && !rows.isGarbage(chunk))
             .toList();
-    if (!unnamed.isEmpty()) {
+    if (!unreferenced.isEmpty()) {
       // The time of a condemnation mark is later compared with the time at which a writer leased
       // its volume, so it must never decrease, even if the clock goes back.
       long markMillis = Math.max(timeMillis, rows.last(Rows.Counter.PEAK_TIME));
-      records.add(new CatalogRecord.ChunksCondemned(unnamed, markMillis));
+      records.add(new CatalogRecord.ChunksCondemned(unreferenced, markMillis));
     }
-    return Set.copyOf(unnamed);
+    return Set.copyOf(unreferenced);
   }
 
   private Done replaceChunks(CatalogCommand.ReplaceChunks replace) {

@@ -206,21 +206,21 @@ public final class EntryCodec {
   ///
   /// @throws MillraceException as [#read]
   public static void requireKnown(byte[] bytes) {
-    requireKnown((int) number(bytes, LogEntry.FORMAT_FIELD_NUMBER));
+    requireKnown((int) readNumberField(bytes, LogEntry.FORMAT_FIELD_NUMBER));
   }
 
   private static void requireKnown(int format) {
     if (Integer.compareUnsigned(format, FORMAT) > 0) {
-      throw ValueCodec.newer("a log entry of format " + format);
+      throw ValueCodec.newerReleaseError("a log entry of format " + format);
     }
   }
 
   /// Reads an entry's time, without decoding the commands.
   public static long timeMillis(byte[] bytes) {
-    return number(bytes, LogEntry.TIME_MILLIS_FIELD_NUMBER);
+    return readNumberField(bytes, LogEntry.TIME_MILLIS_FIELD_NUMBER);
   }
 
-  private static long number(byte[] bytes, int field) {
+  private static long readNumberField(byte[] bytes, int field) {
     try {
       CodedInputStream in = CodedInputStream.newInstance(bytes);
       for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {

@@ -20,18 +20,19 @@ final class FeedRows {
   private FeedRows() {}
 
   static void append(
-      Overlay tables, CatalogCommand<?> command, List<CatalogRecord> facts, long timeMillis) {
+      Overlay tables, CatalogCommand<?> command, List<CatalogRecord> records, long timeMillis) {
     Set<ObjectRef> written = new HashSet<>();
-    for (CatalogRecord fact : facts) {
-      if (fact instanceof CatalogRecord.VersionAdded(long bucketId, ObjectVersion version)
-          && enabled(tables, version.bucket())) {
+    for (CatalogRecord change : records) {
+      if (change instanceof CatalogRecord.VersionAdded(long bucketId, ObjectVersion version)
+          && hasFeed(tables, version.bucket())) {
         written.add(ObjectRef.current(version.bucket(), version.key()));
         append(tables, bucketId, version, true, timeMillis, FeedOrigin.of(command));
-      } else if (fact instanceof CatalogRecord.VersionRemoved(long bucketId, ObjectVersion version)
-          && enabled(tables, version.bucket())
+      } else if (change
+              instanceof CatalogRecord.VersionRemoved(long bucketId, ObjectVersion version)
+          && hasFeed(tables, version.bucket())
           && !written.contains(ObjectRef.current(version.bucket(), version.key()))) {
         append(tables, bucketId, version, false, timeMillis, FeedOrigin.of(command));
-      } else if (fact instanceof CatalogRecord.MoveAnnounced(var before, var after)) {
+      } else if (change instanceof CatalogRecord.MoveAnnounced(var before, var after)) {
         announce(tables, after, true, timeMillis, command);
         announce(tables, before, false, timeMillis, command);
       }
@@ -44,7 +45,7 @@ final class FeedRows {
       boolean added,
       long timeMillis,
       CatalogCommand<?> command) {
-    if (enabled(tables, version.bucket())) {
+    if (hasFeed(tables, version.bucket())) {
       long bucketId = new Rows(tables).requireBucket(version.bucket()).id();
       append(tables, bucketId, version, added, timeMillis, FeedOrigin.of(command));
     }
@@ -73,7 +74,7 @@ final class FeedRows {
     }
   }
 
-  private static boolean enabled(Overlay tables, BucketName bucket) {
+  private static boolean hasFeed(Overlay tables, BucketName bucket) {
     return get(tables, FeedEntry.ENABLED, bucket).isPresent();
   }
 

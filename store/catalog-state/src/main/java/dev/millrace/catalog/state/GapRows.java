@@ -27,17 +27,17 @@ final class GapRows {
 
   /// Records the gaps left by one command's removals. Call this after the removals have been
   /// applied to the tables.
-  static void note(Overlay tables, List<CatalogRecord> facts) {
-    for (CatalogRecord fact : facts) {
-      if (fact instanceof CatalogRecord.VersionRemoved(long bucketId, ObjectVersion version)) {
-        note(tables, bucketId, version);
+  static void recordGaps(Overlay tables, List<CatalogRecord> records) {
+    for (CatalogRecord change : records) {
+      if (change instanceof CatalogRecord.VersionRemoved(long bucketId, ObjectVersion version)) {
+        recordGaps(tables, bucketId, version);
       }
     }
   }
 
-  private static void note(Overlay tables, long bucketId, ObjectVersion removed) {
-    Optional<HistoryGap> below = get(tables, removed.id().toString());
-    below.ifPresent(_ -> put(tables, removed.id().toString(), Optional.empty()));
+  private static void recordGaps(Overlay tables, long bucketId, ObjectVersion removed) {
+    Optional<HistoryGap> earlierGap = get(tables, removed.id().toString());
+    earlierGap.ifPresent(_ -> put(tables, removed.id().toString(), Optional.empty()));
     var rows = new Rows(tables);
     if (rows.requireBucket(removed.bucket()).settings().versioning()
             == BucketSettings.Versioning.OFF
@@ -47,14 +47,14 @@ final class GapRows {
     successor(rows, bucketId, removed)
         .ifPresent(next -> {
           String key = next.id().toString();
-          Optional<HistoryGap> own =
+          Optional<HistoryGap> ownGap =
               removed instanceof StoredVersion
                   ? Optional.of(new HistoryGap(removed.createdMillis(), next.createdMillis()))
                   : Optional.empty();
           put(
               tables,
               key,
-              Stream.of(below, own, get(tables, key))
+              Stream.of(earlierGap, ownGap, get(tables, key))
                   .flatMap(Optional::stream)
                   .reduce(HistoryGap::span));
         });

@@ -56,7 +56,7 @@ record ImportRules(ObjectState state, long lockMillis) {
             state.nextSequence(),
             order.modifiedMillis(),
             command.exactLock() ? stored.with(stored.details().with(lock)) : stored,
-            isNull(bucket, order),
+            becomesNullVersion(bucket, order),
             origin(order));
     add(bucket, version, order);
     return version;
@@ -74,14 +74,14 @@ record ImportRules(ObjectState state, long lockMillis) {
               command.id(),
               state.nextSequence(),
               order.modifiedMillis(),
-              isNull(bucket, order),
+              becomesNullVersion(bucket, order),
               origin(order)),
           order);
     }
     return Done.DONE;
   }
 
-  private static boolean isNull(Bucket bucket, ImportOrder order) {
+  private static boolean becomesNullVersion(Bucket bucket, ImportOrder order) {
     return order.versionId().isEmpty()
         ? bucket.settings().replaces()
         : order.versionId().equals("null");
@@ -107,9 +107,9 @@ record ImportRules(ObjectState state, long lockMillis) {
     replaced.ifPresent(old -> {
       // Versions imported by release 0.2 have no origin. Such a version is replaced only if the
       // import lists it as the expected current version.
-      boolean named = order.current().equals(Optional.of(old.id()));
-      if (old.origin().map(ImportOrigin::amended).orElse(!named)) {
-        throw changedHere(old);
+      boolean isExpectedCurrent = order.current().equals(Optional.of(old.id()));
+      if (old.origin().map(ImportOrigin::amended).orElse(!isExpectedCurrent)) {
+        throw changedLocallyError(old);
       }
       ObjectRules.requireUnlocked(old, lockMillis, false);
     });
@@ -136,7 +136,7 @@ record ImportRules(ObjectState state, long lockMillis) {
         command.tags().entrySet().containsAll(before.tags().entrySet())
             && (before.lock().equals(ObjectLock.NONE) || before.lock().equals(command.lock()));
     if (version.origin().map(ImportOrigin::amended).orElse(!onlyAdds)) {
-      throw changedHere(version);
+      throw changedLocallyError(version);
     }
     if (!command.lock().equals(ObjectLock.NONE)) {
       ObjectChecks.requireObjectLock(bucket);
@@ -162,7 +162,7 @@ record ImportRules(ObjectState state, long lockMillis) {
     }
   }
 
-  private static MillraceException changedHere(ObjectVersion version) {
+  private static MillraceException changedLocallyError(ObjectVersion version) {
     return new MillraceException(
         ErrorCode.INPUT_CHANGED,
         "version %s: it was written, tagged or locked in Millrace, so it was left unchanged: to import the source's version, first remove this one with 'millrace rm --version'"

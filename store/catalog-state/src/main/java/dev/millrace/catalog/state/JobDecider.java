@@ -46,13 +46,13 @@ import java.util.Set;
 /// Every master must reach the same result, including masters of an older release. The `keep…`
 /// flags therefore turn on each newer field only if the log entry's storage format has it.
 final class JobDecider {
-  private final CommandDecider versions;
+  private final CommandDecider decider;
   private final Rows rows;
   private final long timeMillis;
   private final List<CatalogRecord> records;
   private final boolean recordFiles;
   private final boolean keepHistories;
-  private final boolean dissolveKeys;
+  private final boolean dropSessionKeys;
   private final boolean keepSources;
   private final boolean keepNotes;
   private final boolean keepMarks;
@@ -63,14 +63,10 @@ final class JobDecider {
 
   /// @param format the format of the log entry
   JobDecider(
-      CommandDecider versions,
-      Rows rows,
-      long timeMillis,
-      int format,
-      List<CatalogRecord> records) {
+      CommandDecider decider, Rows rows, long timeMillis, int format, List<CatalogRecord> records) {
     this.recordFiles = format >= FeatureFormat.FILES;
     this.keepHistories = format >= FeatureFormat.JOBS;
-    this.dissolveKeys = format >= FeatureFormat.JOBS;
+    this.dropSessionKeys = format >= FeatureFormat.JOBS;
     this.keepSources = format >= FeatureFormat.INDEXES;
     this.keepNotes = format >= FeatureFormat.INDEXES;
     this.keepMarks = format >= FeatureFormat.RELEASE_05;
@@ -78,19 +74,19 @@ final class JobDecider {
     this.keepOverwrite = format >= FeatureFormat.RELEASE_07;
     this.keepErrorInfo = format >= FeatureFormat.RELEASE_07;
     this.keepUsage = format >= FeatureFormat.RELEASE_06;
-    this.versions = versions;
+    this.decider = decider;
     this.rows = rows;
     this.timeMillis = timeMillis;
     this.records = records;
   }
 
   Job accept(CatalogCommand.AcceptJob accept) {
-    Optional<Job> there = rows.job(accept.id());
-    if (there.isPresent()) {
-      return there.get();
+    Optional<Job> existing = rows.job(accept.id());
+    if (existing.isPresent()) {
+      return existing.get();
     }
     rows.requireBucket(accept.spec().outputBucket());
-    boolean takesOver = accept.takeOver().filter(this::canTake).isPresent();
+    boolean takesOver = accept.takeOver().filter(this::canReuseTasks).isPresent();
     JobSpec spec = accept.spec().with(toStore(accept.spec().options()));
     Job job =
         Job.accepted(
@@ -156,21 +152,22 @@ final class JobDecider {
 
   /// Whether a new job can reuse task results from an earlier job. The earlier job's result must
   /// still exist and contain all their chunks, which guarantees that the chunks haven't been freed.
-  private boolean canTake(CatalogCommand.TakeOver takeOver) {
+  private boolean canReuseTasks(CatalogCommand.TakeOver takeOver) {
     Optional<StoredVersion> reply = rows.stored(takeOver.answer());
     if (reply.isEmpty()) {
       return false;
     }
-    Set<ChunkId> there = new HashSet<>(RecordApplier.chunks(reply.get()));
+    Set<ChunkId> existing = new HashSet<>(RecordApplier.chunks(reply.get()));
     Set<Integer> tasks = new HashSet<>();
     return takeOver.results().stream()
         .allMatch(result ->
-            tasks.add(result.task()) && there.containsAll(RecordApplier.chunks(result.output())));
+            tasks.add(result.task())
+                && existing.containsAll(RecordApplier.chunks(result.output())));
   }
 
   private StoredVersion input(ObjectRef ref) {
     try {
-      StoredVersion input = versions.source(ref);
+      StoredVersion input = decider.source(ref);
       input.stored().details().encryption().require(Optional.empty());
       return input;
     } catch (MillraceException e) {
@@ -187,24 +184,24 @@ final class JobDecider {
     List<ChunkId> offered = new ArrayList<>();
     for (TaskResult result : command.results()) {
       List<ChunkId> chunks = RecordApplier.chunks(result.output());
-      boolean stays = !command.replacing() && rows.hasTask(job.id(), result.id());
-      if (job.state().ended() || stays || !added.add(result.id())) {
+      boolean alreadyRecorded = !command.replacing() && rows.hasTask(job.id(), result.id());
+      if (job.state().ended() || alreadyRecorded || !added.add(result.id())) {
         offered.addAll(chunks);
       } else {
-        versions.refuseFreed(result.output());
+        decider.refuseFreed(result.output());
         records.add(new CatalogRecord.TaskRecorded(job.id(), result));
       }
     }
     if (job.state() == JobState.ACCEPTED && !added.isEmpty()) {
       records.add(new CatalogRecord.JobSet(job.running()));
     }
-    keep(job, command.history());
+    recordHistory(job, command.history());
     // This comes last, after all of this command's chunk references have been counted.
     records.add(new CatalogRecord.ChunksOffered(offered));
     return Done.DONE;
   }
 
-  private void keep(Job job, JobHistory change) {
+  private void recordHistory(Job job, JobHistory change) {
     if (keepHistories && !job.state().ended() && !change.isEmpty()) {
       records.add(
           new CatalogRecord.HistoryChanged(
@@ -221,14 +218,14 @@ final class JobDecider {
             ErrorCode.PRECONDITION_FAILED,
             "job " + job.id() + ": its result was published as files: download those files");
       }
-      return versions.source(
+      return decider.source(
           new ObjectRef(job.spec().outputBucket(), job.spec().outputKey(), job.output()));
     }
-    requireGoingOn(job);
-    keep(job, publish.history());
+    requireNotEnded(job);
+    recordHistory(job, publish.history());
     int first = records.size();
     StoredVersion version =
-        versions.addVersion(
+        decider.addVersion(
             bucket, job.spec().outputKey(), publish.versionId(), timeMillis, publish.stored());
     List<String> notes = checkOverwrites(job, first, publish.notes());
     // The result already refers to its chunks, so releasing the tasks never drops them to zero.
@@ -239,7 +236,7 @@ final class JobDecider {
                 .with(publish.volunteers())
                 .withNotes(notes)
                 .succeeded(timeMillis, publish.versionId(), publish.nodes())));
-    record(job, publish.nodes(), new RecordedResult.One(ObjectRef.of(version)));
+    recordResultForReuse(job, publish.nodes(), new RecordedResult.One(ObjectRef.of(version)));
     publish.parts().ifPresent(parts -> records.add(new CatalogRecord.PartsKept(job.id(), parts)));
     return version;
   }
@@ -247,11 +244,11 @@ final class JobDecider {
   /// Removes the session key from a published job's row, so that no copy of it remains in the
   /// catalog after the master key is rotated or the result is deleted.
   private Job published(Job job) {
-    return dissolveKeys ? job.withoutSessionKey() : job;
+    return dropSessionKeys ? job.withoutSessionKey() : job;
   }
 
   /// Records a job's result for reuse, if the job was accepted with a result key.
-  private void record(Job job, List<NodeId> nodes, RecordedResult.Location location) {
+  private void recordResultForReuse(Job job, List<NodeId> nodes, RecordedResult.Location location) {
     Optional<Sha256> key = job.provenance().flatMap(Provenance::result);
     if (key.isPresent()) {
       Sha256 program = job.provenance().orElseThrow().program();
@@ -265,9 +262,9 @@ final class JobDecider {
   /// Creates a finished job from a recorded result. It reads neither the inputs nor the job that
   /// computed the result.
   Optional<Job> reuse(CatalogCommand.ReuseResult reuse, Optional<Overwrite> policy) {
-    Optional<Job> there = rows.job(reuse.id());
-    if (there.isPresent()) {
-      return there;
+    Optional<Job> existing = rows.job(reuse.id());
+    if (existing.isPresent()) {
+      return existing;
     }
     Bucket bucket = rows.requireBucket(reuse.bucket());
     Optional<RecordedResult> recorded = rows.result(reuse.result());
@@ -303,15 +300,15 @@ final class JobDecider {
                     List.of())));
     RecordedResult.Location location =
         switch (result.location()) {
-          case RecordedResult.One _ -> giveOne(bucket, sources.getFirst(), accepted, reuse);
-          case RecordedResult.Many many -> giveFiles(bucket, sources, many, accepted, reuse);
+          case RecordedResult.One _ -> reuseSingleFile(bucket, sources.getFirst(), accepted, reuse);
+          case RecordedResult.Many many -> reuseFiles(bucket, sources, many, accepted, reuse);
         };
     Job job =
         switch (location) {
           case RecordedResult.One _ ->
               published(accepted).succeeded(timeMillis, reuse.versionId(), result.nodes());
           case RecordedResult.Many _ ->
-              published(accepted).succeeded(timeMillis, together(sources), result.nodes());
+              published(accepted).succeeded(timeMillis, totals(sources), result.nodes());
         };
     records.add(new CatalogRecord.JobSet(job));
     records.add(
@@ -322,10 +319,10 @@ final class JobDecider {
     return Optional.of(job);
   }
 
-  private RecordedResult.Location giveOne(
+  private RecordedResult.Location reuseSingleFile(
       Bucket bucket, StoredVersion source, Job to, CatalogCommand.ReuseResult reuse) {
     StoredVersion version =
-        versions.addVersion(
+        decider.addVersion(
             bucket,
             reuse.key(),
             reuse.versionId(),
@@ -334,7 +331,7 @@ final class JobDecider {
     return new RecordedResult.One(ObjectRef.of(version));
   }
 
-  private RecordedResult.Location giveFiles(
+  private RecordedResult.Location reuseFiles(
       Bucket bucket,
       List<StoredVersion> sources,
       RecordedResult.Many recorded,
@@ -348,7 +345,7 @@ final class JobDecider {
       Stored stored = ObjectRefs.withProducer(source.stored(), to.id());
       files.add(new CatalogCommand.PublishedFile(key, version, stored));
     }
-    versions.addVersions(bucket, files);
+    decider.addVersions(bucket, files);
     return new RecordedResult.Many(reuse.key(), versionsOf(files));
   }
 
@@ -356,12 +353,12 @@ final class JobDecider {
     return files.stream().map(CatalogCommand.PublishedFile::versionId).toList();
   }
 
-  private static JobFiles together(List<StoredVersion> files) {
+  private static JobFiles totals(List<StoredVersion> files) {
     return new JobFiles(
         files.size(), files.stream().mapToLong(file -> file.stored().sizeBytes()).sum());
   }
 
-  private static void requireGoingOn(Job job) {
+  private static void requireNotEnded(Job job) {
     if (job.state().ended()) {
       throw new MillraceException(
           ErrorCode.CANCELLED,
@@ -376,8 +373,8 @@ final class JobDecider {
     if (job.state() == JobState.SUCCEEDED) {
       return job;
     }
-    requireGoingOn(job);
-    keep(job, publish.history());
+    requireNotEnded(job);
+    recordHistory(job, publish.history());
     int first = records.size();
     replaceOutputs(bucket, publish.files(), publish.removals());
     List<String> notes = checkOverwrites(job, first, publish.notes());
@@ -390,8 +387,8 @@ final class JobDecider {
             .succeeded(
                 timeMillis, new JobFiles(publish.files().size(), sizeBytes), publish.nodes());
     records.add(new CatalogRecord.JobSet(succeeded));
-    if (recordFiles && canBeGiven(job, publish)) {
-      record(
+    if (recordFiles && isReusable(job, publish)) {
+      recordResultForReuse(
           job,
           publish.nodes(),
           new RecordedResult.Many(job.spec().outputKey(), versionsOf(publish.files())));
@@ -404,9 +401,9 @@ final class JobDecider {
     if (job.files().isPresent()) {
       return job;
     }
-    requireGoingOn(job);
-    keep(job, publish.history());
-    Job ended = new StepCommit(versions, rows, records, job, publish).decide(timeMillis);
+    requireNotEnded(job);
+    recordHistory(job, publish.history());
+    Job ended = new StepCommit(decider, rows, records, job, publish).decide(timeMillis);
     records.add(new CatalogRecord.JobReleased(job.id()));
     records.add(new CatalogRecord.JobSet(ended));
     return ended;
@@ -414,13 +411,13 @@ final class JobDecider {
 
   Done replaceOutputs(
       Bucket bucket, List<CatalogCommand.PublishedFile> files, List<OutputRemoval> removals) {
-    versions.addVersions(bucket, files);
+    decider.addVersions(bucket, files);
     Set<ObjectKey> changed = new HashSet<>();
     files.forEach(file -> changed.add(file.key()));
     for (OutputRemoval removal : removals) {
       Optional<ObjectKey> key = currentOutput(bucket, removal.version());
       if (key.isPresent() && changed.add(key.get())) {
-        versions.addDeleteMarker(
+        decider.addDeleteMarker(
             new CatalogCommand.AddDeleteMarker(bucket.name(), key.get(), removal.marker()));
       }
     }
@@ -438,7 +435,7 @@ final class JobDecider {
 
   /// Whether a job's files can be recorded for reuse: there must be at least one, and all must be
   /// below the job's output key.
-  private static boolean canBeGiven(Job job, CatalogCommand.PublishFiles publish) {
+  private static boolean isReusable(Job job, CatalogCommand.PublishFiles publish) {
     String below = job.spec().outputKey() + "/";
     return !publish.files().isEmpty()
         && publish.files().stream().allMatch(file -> file.key().value().startsWith(below));
@@ -446,8 +443,8 @@ final class JobDecider {
 
   Job end(CatalogCommand.EndJob end) {
     Job job = rows.requireJob(end.id());
-    boolean letGo = job.state() == JobState.FAILED && end.state() == JobState.CANCELLED;
-    if (job.state().ended() && !letGo) {
+    boolean cancelsFailedJob = job.state() == JobState.FAILED && end.state() == JobState.CANCELLED;
+    if (job.state().ended() && !cancelsFailedJob) {
       return job;
     }
     if (end.state() != JobState.FAILED && end.state() != JobState.CANCELLED) {
@@ -458,10 +455,10 @@ final class JobDecider {
     if (!end.keepTasks()) {
       records.add(new CatalogRecord.JobReleased(job.id()));
     }
-    if (letGo) {
+    if (cancelsFailedJob) {
       return job;
     }
-    keep(job, end.history());
+    recordHistory(job, end.history());
     var why = new ErrorMessage(end.failure(), end.errorInfo());
     Job ended = storable(job.stopped(end.state(), timeMillis, why, end.failures()));
     records.add(new CatalogRecord.JobSet(ended));
@@ -487,7 +484,7 @@ final class JobDecider {
     }
     Job running = job.running();
     records.add(new CatalogRecord.JobSet(running));
-    keep(
+    recordHistory(
         running,
         JobHistory.whole(
                 from -> HistoryRows.page(rows.view(), new CatalogQuery.GetHistory(job.id(), from)))

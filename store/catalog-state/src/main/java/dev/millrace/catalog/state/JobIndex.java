@@ -90,7 +90,7 @@ final class JobIndex {
   }
 
   /// Records that a job has gained a descendant, and so is in use.
-  static void used(Overlay tables, JobId id) {
+  static void markUsed(Overlay tables, JobId id) {
     byte[] key = Keys.join(UNUSED, Keys.job(id));
     if (tables.get(Table.META, key) != null) {
       tables.remove(Table.META, key);
@@ -99,7 +99,7 @@ final class JobIndex {
 
   /// Marks a job that has lost a descendant as possibly unused. Checking for other descendants here
   /// would make deleting a result with many files take quadratic time.
-  static void maybeUnused(Overlay tables, JobId id) {
+  static void markMaybeUnused(Overlay tables, JobId id) {
     if (covers(tables, id)) {
       tables.put(Table.META, Keys.join(UNUSED, Keys.job(id)), NO_BYTES);
     }
@@ -127,7 +127,7 @@ final class JobIndex {
   private static void remove(Overlay tables, Job job) {
     count(tables, job, -1);
     keys(job).forEach(key -> tables.remove(Table.META, key));
-    used(tables, job.id());
+    markUsed(tables, job.id());
   }
 
   private static void count(Overlay tables, Job job, int change) {

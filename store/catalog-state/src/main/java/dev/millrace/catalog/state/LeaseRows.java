@@ -41,7 +41,7 @@ final class LeaseRows {
     return List.copyOf(leases);
   }
 
-  static boolean hasKey(byte[] key) {
+  static boolean isLeaseKey(byte[] key) {
     return Keys.startsWith(key, key(""));
   }
 

@@ -46,7 +46,7 @@ final class Listing {
   private final List<Listed> entries = new ArrayList<>();
   private final List<String> commonPrefixes = new ArrayList<>();
   private Optional<ListRequest.Cursor> last = Optional.empty();
-  private byte[] first;
+  private byte[] startRow;
   private byte[] previousKey = {};
 
   Listing(Rows rows, long bucketId, ListRequest request, Optional<Long> asOf) {
@@ -56,7 +56,7 @@ final class Listing {
     this.request = request;
     this.bucketId = bucketId;
     this.bucket = Keys.number(bucketId);
-    this.first = bucket;
+    this.startRow = bucket;
     this.prefix = utf8("prefix", request.prefix());
     this.delimiter = utf8("delimiter", request.delimiter());
   }
@@ -87,8 +87,8 @@ final class Listing {
   /// Fills the page, and returns whether more entries follow.
   private boolean walk(CatalogView.RowCursor cursor) {
     byte[] range = Keys.join(bucket, prefix);
-    begin();
-    cursor.seek(Arrays.compareUnsigned(first, range) > 0 ? first : range);
+    findStartRow();
+    cursor.seek(Arrays.compareUnsigned(startRow, range) > 0 ? startRow : range);
     while (cursor.valid()) {
       byte[] row = cursor.key();
       if (!Keys.startsWith(row, range)) {
@@ -104,12 +104,12 @@ final class Listing {
       if (entries.size() + commonPrefixes.size() == request.limit()) {
         return true;
       }
-      int rolledUp = commonPrefixLength(key);
-      if (rolledUp > 0) {
-        String common = new String(key, 0, rolledUp, UTF_8);
+      int groupLength = commonPrefixLength(key);
+      if (groupLength > 0) {
+        String common = new String(key, 0, groupLength, UTF_8);
         commonPrefixes.add(common);
         last = Optional.of(new ListRequest.Cursor(common, Optional.empty()));
-        skip(cursor, Keys.join(bucket, Arrays.copyOf(key, rolledUp)));
+        skip(cursor, Keys.join(bucket, Arrays.copyOf(key, groupLength)));
       } else {
         add(cursor, key, !Arrays.equals(key, previousKey));
         if (asOf.isPresent()) {
@@ -178,7 +178,7 @@ final class Listing {
 
   /// Finds the first row that may belong to the page. If the previous page ended within a key's
   /// versions, it also remembers that key, because its next version isn't the current one.
-  private void begin() {
+  private void findStartRow() {
     if (request.after().isEmpty()) {
       return;
     }
@@ -186,18 +186,18 @@ final class Listing {
     byte[] key = after.key().getBytes(UTF_8);
     byte[] row = Keys.join(bucket, key);
     if (key.length > 0 && Keys.startsWith(key, prefix) && commonPrefixLength(key) == key.length) {
-      first = Objects.requireNonNull(Keys.afterPrefix(row));
+      startRow = Objects.requireNonNull(Keys.afterPrefix(row));
     } else if (!walksVersions) {
-      first = Keys.after(row);
+      startRow = Keys.after(row);
     } else if (after.version().isEmpty()) {
-      first = Objects.requireNonNull(Keys.afterPrefix(Keys.versions(bucketId, key)));
+      startRow = Objects.requireNonNull(Keys.afterPrefix(Keys.versions(bucketId, key)));
     } else {
       Optional<Long> sequence = rows.sequence(bucketId, key, after.version().get());
       if (sequence.isPresent()) {
-        first = Keys.after(Keys.version(bucketId, key, sequence.get()));
+        startRow = Keys.after(Keys.version(bucketId, key, sequence.get()));
         previousKey = key;
       } else {
-        first = Keys.versions(bucketId, key);
+        startRow = Keys.versions(bucketId, key);
       }
     }
   }

@@ -32,15 +32,15 @@ import java.util.Set;
 /// nothing. See decision 137.
 final class MoveRules {
   private final ObjectState state;
-  private final long lockMillis;
+  private final long lockCheckMillis;
   private final Bucket source;
   private final Bucket target;
   private final List<KeyMove> keys;
   private int versionsLeft = ObjectCommand.Move.VERSIONS;
 
-  MoveRules(ObjectState state, long lockMillis, ObjectCommand.Move command) {
+  MoveRules(ObjectState state, long lockCheckMillis, ObjectCommand.Move command) {
     this.state = state;
-    this.lockMillis = lockMillis;
+    this.lockCheckMillis = lockCheckMillis;
     this.source = state.bucket(command.from());
     this.target = state.bucket(command.to());
     this.keys = command.keys();
@@ -57,8 +57,8 @@ final class MoveRules {
       }
       changes.add(
           switch (key) {
-            case KeyMove.Whole whole -> check(whole);
-            case KeyMove.Current current -> check(current);
+            case KeyMove.Whole whole -> prepare(whole);
+            case KeyMove.Current current -> prepare(current);
           });
     }
     changes.forEach(Runnable::run);
@@ -71,7 +71,7 @@ final class MoveRules {
         .orElseThrow(() -> NotFoundErrors.changed(source.name(), key.from()));
   }
 
-  private Runnable check(KeyMove.Current key) {
+  private Runnable prepare(KeyMove.Current key) {
     ObjectVersion newest = requireExpected(key, state.find(source, key.from(), Optional.empty()));
     if (!(newest instanceof StoredVersion file)) {
       throw NotFoundErrors.deleted(ObjectRef.of(newest), newest.id());
@@ -87,8 +87,8 @@ final class MoveRules {
             .applyTo(file.stored());
     return () -> {
       long sequence = state.add(target, key.to(), key.copy(), stored).sequence();
-      var _ = state.mark(source, key.from(), key.marker());
-      state.note(
+      var _ = state.addDeleteMarker(source, key.from(), key.marker());
+      state.recordFormerName(
           new MoveRecord(
               from(key),
               to(key),
@@ -99,31 +99,35 @@ final class MoveRules {
     };
   }
 
-  private Runnable check(KeyMove.Whole key) {
+  private Runnable prepare(KeyMove.Whole key) {
     List<ObjectVersion> history = history(source, key.from());
     ObjectVersion newest = requireExpected(key, history.stream().findFirst());
-    history.forEach(version -> ObjectChecks.requireMovable(version, lockMillis));
+    history.forEach(version -> ObjectChecks.requireMovable(version, lockCheckMillis));
     boolean live = newest instanceof StoredVersion;
     if (!keepsVersions(target) && (history.size() > 1 || !live)) {
       throw ObjectChecks.historyRefused(from(key), target.name());
     }
-    Optional<ObjectVersion> there = state.find(target, key.to(), Optional.empty());
-    Optional<VersionId> file = there.filter(StoredVersion.class::isInstance).map(ObjectVersion::id);
+    Optional<ObjectVersion> atDestination = state.find(target, key.to(), Optional.empty());
+    Optional<VersionId> file =
+        atDestination.filter(StoredVersion.class::isInstance).map(ObjectVersion::id);
     Optional<VersionId> replaced = live ? file : Optional.empty();
     if (!replaced.equals(key.replaced().map(KeyMove.Replaced::current))) {
       throw NotFoundErrors.changed(target.name(), key.to());
     }
-    List<ObjectVersion> above = !live && file.isPresent() ? history(target, key.to()) : List.of();
+    List<ObjectVersion> versionsToKeepOnTop =
+        !live && file.isPresent() ? history(target, key.to()) : List.of();
     // A key has at most one null version (one written without versioning). A moved version can stay
     // null only if the destination has none, and won't get one as the delete marker of the replaced
     // file.
     boolean mayBeNull =
-        there.flatMap(_ -> state.find(target, key.to(), Optional.of(VersionId.NULL))).isEmpty()
+        atDestination
+                .flatMap(_ -> state.find(target, key.to(), Optional.of(VersionId.NULL)))
+                .isEmpty()
             && !(key.replaced().isPresent() && target.settings().replaces());
     return () -> {
-      key.replaced().ifPresent(it -> state.mark(target, key.to(), it.marker()));
+      key.replaced().ifPresent(it -> state.addDeleteMarker(target, key.to(), it.marker()));
       List<ObjectVersion> moved = move(history.reversed(), key, mayBeNull);
-      for (ObjectVersion version : above.reversed()) {
+      for (ObjectVersion version : versionsToKeepOnTop.reversed()) {
         state.move(target, version, withSequence(version, state.nextSequence()));
       }
       if (live) {
@@ -147,7 +151,7 @@ final class MoveRules {
       List<ObjectVersion> part =
           moved.subList(first, Math.min(moved.size(), first + MoveRecord.VERSIONS)).reversed();
       List<VersionId> ids = part.stream().map(ObjectVersion::id).toList();
-      state.note(
+      state.recordFormerName(
           new MoveRecord(
               from(key),
               to(key),

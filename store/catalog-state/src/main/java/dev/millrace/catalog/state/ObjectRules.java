@@ -27,11 +27,11 @@ import java.util.Optional;
 final class ObjectRules {
 
   private final ObjectState state;
-  private final long lockMillis;
+  private final long lockCheckMillis;
 
-  ObjectRules(ObjectState state, long lockMillis) {
+  ObjectRules(ObjectState state, long lockCheckMillis) {
     this.state = state;
-    this.lockMillis = lockMillis;
+    this.lockCheckMillis = lockCheckMillis;
   }
 
   /// Decides a command, and returns its result.
@@ -43,15 +43,16 @@ final class ObjectRules {
       case ObjectCommand.Put put -> put(put);
       case ObjectCommand.Delete delete -> delete(delete);
       case ObjectCommand.Amend amend -> amend(amend);
-      case ObjectCommand.Move move -> new MoveRules(state, lockMillis, move).decide();
-      case ObjectCommand.Import<?> step -> new ImportRules(state, lockMillis).decide(step);
+      case ObjectCommand.Move move -> new MoveRules(state, lockCheckMillis, move).decide();
+      case ObjectCommand.Import<?> step -> new ImportRules(state, lockCheckMillis).decide(step);
     };
   }
 
   /// Fails with OBJECT_LOCKED if an object lock protects the version.
-  static void requireUnlocked(ObjectVersion version, long lockMillis, boolean bypassGovernance) {
+  static void requireUnlocked(
+      ObjectVersion version, long lockCheckMillis, boolean bypassGovernance) {
     if (version instanceof StoredVersion stored
-        && stored.stored().details().lock().holds(lockMillis, bypassGovernance)) {
+        && stored.stored().details().lock().holds(lockCheckMillis, bypassGovernance)) {
       throw stored.stored().details().lock().refusal(ObjectRef.of(version));
     }
   }
@@ -78,7 +79,7 @@ final class ObjectRules {
 
   /// Checks that a copy that shares its source's chunks still refers to the current ones. A change
   /// of storage policy may have replaced the chunks since the copy read them.
-  private static void requireShared(Stored source, Stored copy) {
+  private static void requireCurrentChunks(Stored source, Stored copy) {
     if (source.key().equals(copy.key())
         && source.content() instanceof Content.Chunked(Manifest now)
         && copy.content() instanceof Content.Chunked(Manifest read)
@@ -95,7 +96,8 @@ final class ObjectRules {
     }
     put.source()
         .ifPresent(source ->
-            requireShared(stored(state.bucket(source.bucket()), source).stored(), put.stored()));
+            requireCurrentChunks(
+                stored(state.bucket(source.bucket()), source).stored(), put.stored()));
     if (!put.condition().equals(ObjectCondition.NONE)) {
       Optional<ObjectVersion> current =
           state.find(bucket, put.key(), Optional.empty()).filter(StoredVersion.class::isInstance);
@@ -112,17 +114,17 @@ final class ObjectRules {
     Bucket bucket = state.bucket(ref.bucket());
     Optional<ObjectVersion> found = state.find(bucket, ref.key(), ref.version());
     found.ifPresent(version -> require(delete.condition(), version));
-    boolean marks =
+    boolean addsDeleteMarker =
         ref.version().isEmpty() && bucket.settings().versioning() != BucketSettings.Versioning.OFF;
-    if (marks && (found.isPresent() || !delete.condition().needsVersion())) {
-      return state.mark(bucket, ref.key(), delete.marker()).nullVersion()
+    if (addsDeleteMarker && (found.isPresent() || !delete.condition().needsVersion())) {
+      return state.addDeleteMarker(bucket, ref.key(), delete.marker()).nullVersion()
           ? ObjectCommand.Deletion.NULL_MARKER_ADDED
           : ObjectCommand.Deletion.MARKER_ADDED;
     }
     if (found.isEmpty()) {
       return ObjectCommand.Deletion.NOTHING;
     }
-    requireUnlocked(found.get(), lockMillis, delete.bypassGovernance());
+    requireUnlocked(found.get(), lockCheckMillis, delete.bypassGovernance());
     state.remove(bucket, found.get());
     return found.get() instanceof DeleteMarker
         ? ObjectCommand.Deletion.MARKER_REMOVED
@@ -144,7 +146,7 @@ final class ObjectRules {
           }
           case Amendment.Retain retain -> {
             ObjectChecks.requireObjectLock(bucket);
-            if (!lock.allows(retain.retention(), lockMillis, retain.bypassGovernance())) {
+            if (!lock.allows(retain.retention(), lockCheckMillis, retain.bypassGovernance())) {
               throw new ObjectLock(lock.retention(), false).refusal(ObjectRef.of(version));
             }
             yield details.with(new ObjectLock(retain.retention(), lock.legalHold()));

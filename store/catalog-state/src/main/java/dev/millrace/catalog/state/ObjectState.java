@@ -54,7 +54,7 @@ record ObjectState(
   }
 
   /// Adds a delete marker to a key, according to its bucket's settings.
-  DeleteMarker mark(Bucket bucket, ObjectKey key, VersionId id) {
+  DeleteMarker addDeleteMarker(Bucket bucket, ObjectKey key, VersionId id) {
     return versions.addDeleteMarker(new CatalogCommand.AddDeleteMarker(bucket.name(), key, id));
   }
 
@@ -87,7 +87,7 @@ record ObjectState(
     records.add(new CatalogRecord.MoveAnnounced(before, after));
   }
 
-  void note(MoveRecord move) {
+  void recordFormerName(MoveRecord move) {
     records.add(new CatalogRecord.RecordsChanged(move.creation()));
   }
 

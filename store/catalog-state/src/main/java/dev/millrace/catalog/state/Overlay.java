@@ -19,13 +19,13 @@ import org.jspecify.annotations.Nullable;
 public final class Overlay implements CatalogView {
   /// The tables whose reads are cached. Their rows are small, and are read several times while a
   /// command is validated and applied.
-  private static final Set<Table> REMEMBERED =
+  private static final Set<Table> CACHED_TABLES =
       EnumSet.of(Table.OBJECTS, Table.DELETED, Table.BUCKETS, Table.META);
 
   private record Address(Table table, Bytes key) {}
 
   private final CatalogView base;
-  private final Map<Address, Optional<byte[]>> read = new HashMap<>();
+  private final Map<Address, Optional<byte[]>> readCache = new HashMap<>();
   private final Map<Table, NavigableMap<byte[], Optional<byte[]>>> changes =
       new EnumMap<>(Table.class);
 
@@ -42,8 +42,9 @@ public final class Overlay implements CatalogView {
     if (changed != null) {
       return changed.orElse(null);
     }
-    return REMEMBERED.contains(table)
-        ? read.computeIfAbsent(
+    return CACHED_TABLES.contains(table)
+        ? readCache
+            .computeIfAbsent(
                 new Address(table, Bytes.copyOf(key)),
                 _ -> Optional.ofNullable(base.get(table, key)))
             .orElse(null)

@@ -29,7 +29,7 @@ import java.util.stream.Collectors;
 /// Executes catalog queries against a view of the tables.
 public final class Queries {
   /// The maximum number of versions that one page of a search examines.
-  private static final int SEARCHED_VERSIONS = 50_000;
+  private static final int MAX_SCANNED_VERSIONS = 50_000;
 
   private final Rows rows;
 
@@ -130,7 +130,7 @@ public final class Queries {
 
   private Set<ChunkId> known(List<ChunkId> chunks) {
     return chunks.stream()
-        .filter(chunk -> rows.count(chunk) > 0 || rows.garbage(chunk))
+        .filter(chunk -> rows.referenceCount(chunk) > 0 || rows.isGarbage(chunk))
         .collect(Collectors.toUnmodifiableSet());
   }
 
@@ -288,10 +288,10 @@ public final class Queries {
         byte[] value = cursor.value();
         var key =
             new ObjectKey(new String(Keys.keyOfVersion(cursor.key()), StandardCharsets.UTF_8));
-        boolean stop = seen >= SEARCHED_VERSIONS;
+        boolean scanLimitReached = seen >= MAX_SCANNED_VERSIONS;
         if (RowCodec.version(bucket.name(), key, value) instanceof StoredVersion version
-            && (stop || !version.stored().details().acl().isEmpty())
-            && (!page.add(version, value.length) || stop)) {
+            && (scanLimitReached || !version.stored().details().acl().isEmpty())
+            && (!page.add(version, value.length) || scanLimitReached)) {
           return page.full();
         }
       }

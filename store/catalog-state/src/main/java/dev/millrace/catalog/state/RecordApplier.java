@@ -48,30 +48,30 @@ import java.util.stream.Stream;
 /// - The job of each row in `results` is in `jobs`.
 final class RecordApplier {
   private static final byte[] NO_BYTES = {};
-  private static final long CONDEMNED_MILLIS =
+  private static final long CONDEMNATION_LIFETIME_MILLIS =
       Duration.ofDays(CatalogCommand.CondemnChunks.CONDEMNED_DAYS).toMillis();
 
   private final Overlay tables;
   private final Rows rows;
   private final UsageCounter usage;
-  private final boolean noteDescendants;
-  private final boolean notePardons;
-  private final boolean noteAddedSources;
+  private final boolean tracksDescendants;
+  private final boolean tracksDroppedCondemnations;
+  private final boolean tracksAddedSources;
 
   /// @param format the format of the log entry that the records come from
   RecordApplier(Overlay tables, int format, UsageCounter usage) {
     this.usage = usage;
     this.tables = tables;
     this.rows = new Rows(tables);
-    this.noteDescendants = format >= FeatureFormat.DESCENDANTS;
-    this.notePardons = format >= FeatureFormat.CLUSTER;
-    this.noteAddedSources = format >= FeatureFormat.RELEASE_05;
+    this.tracksDescendants = format >= FeatureFormat.DESCENDANTS;
+    this.tracksDroppedCondemnations = format >= FeatureFormat.CLUSTER;
+    this.tracksAddedSources = format >= FeatureFormat.RELEASE_05;
   }
 
   void replay(CatalogRecord fact) {
     switch (fact) {
       case CatalogRecord.BucketMade made -> {
-        count(Rows.Counter.BUCKET, made.bucket().id());
+        setCounter(Rows.Counter.BUCKET, made.bucket().id());
         tables.put(Table.BUCKETS, Keys.bucket(made.bucket().name()), RowCodec.write(made.bucket()));
       }
       case CatalogRecord.BucketChanged(Bucket bucket) ->
@@ -80,7 +80,7 @@ final class RecordApplier {
         tables.remove(Table.BUCKETS, Keys.bucket(removed.bucket().name()));
         usage.forget(removed.bucket().name());
       }
-      case CatalogRecord.UsageCounted _ -> usage.extend();
+      case CatalogRecord.UsageCounted _ -> usage.countNextBatch();
       case CatalogRecord.VersionAdded(long bucketId, ObjectVersion version) ->
           usage.count(bucketId, version, true, () -> add(bucketId, version));
       case CatalogRecord.VersionRemoved(long bucketId, ObjectVersion version) ->
@@ -95,25 +95,26 @@ final class RecordApplier {
       case CatalogRecord.ChunksReplaced replaced -> replace(replaced);
       case CatalogRecord.VolumeSet set -> {
         if (set.volume().id().value() > rows.last(Rows.Counter.VOLUME)) {
-          count(Rows.Counter.VOLUME, set.volume().id().value());
+          setCounter(Rows.Counter.VOLUME, set.volume().id().value());
         }
         tables.put(Table.VOLUMES, Keys.volume(set.volume().id()), RowCodec.write(set.volume()));
       }
       case CatalogRecord.GarbageForgotten forgotten ->
           tables.remove(Table.GARBAGE, Keys.chunk(forgotten.chunk()));
       case CatalogRecord.ChunksCondemned condemned -> condemn(condemned);
-      case CatalogRecord.ChunksOffered offered -> offered.chunks().forEach(this::offer);
+      case CatalogRecord.ChunksOffered offered ->
+          offered.chunks().forEach(this::markGarbageIfUnreferenced);
       case CatalogRecord.LeaseSet set -> LeaseRows.put(tables, set.lease());
       case CatalogRecord.RegistrySet set -> RegistryRow.write(tables, set.registry());
       case CatalogRecord.RecordsChanged changed -> {
-        usage.follow(changed.changes());
+        usage.applyQuotaChanges(changed.changes());
         RecordRows.write(tables, changed.changes());
         changed.changes().forEach(this::keepProducers);
       }
       case CatalogRecord.JobSet set -> {
         JobIndex.set(tables, set.job());
         tables.put(Table.JOBS, Keys.job(set.job().id()), RowCodec.write(set.job()));
-        set.job().reusedFrom().ifPresent(origin -> descend(origin, set.job().id().value()));
+        set.job().reusedFrom().ifPresent(origin -> addDescendant(origin, set.job().id().value()));
       }
       case CatalogRecord.JobForgotten forgotten -> forget(forgotten.job());
       case CatalogRecord.SourcesRead read -> keepSources(read.id(), read.sources());
@@ -146,7 +147,7 @@ final class RecordApplier {
     }
   }
 
-  private void count(Rows.Counter counter, long number) {
+  private void setCounter(Rows.Counter counter, long number) {
     tables.put(Table.META, counter.key(), Keys.number(number));
   }
 
@@ -156,7 +157,7 @@ final class RecordApplier {
 
   private void add(long bucketId, ObjectVersion version) {
     byte[] key = version.key().utf8();
-    count(Rows.Counter.SEQUENCE, version.sequence());
+    setCounter(Rows.Counter.SEQUENCE, version.sequence());
     tables.put(
         Table.VERSIONS, Keys.version(bucketId, key, version.sequence()), RowCodec.write(version));
     tables.put(
@@ -166,9 +167,9 @@ final class RecordApplier {
     Keys.alias(bucketId, version).ifPresent(row -> tables.put(Table.VERSION_IDS, row, NO_BYTES));
     setCurrent(bucketId, key, version);
     chunks(version).forEach(this::addReference);
-    RecordRows.feed(tables, version);
-    if (noteDescendants) {
-      producer(version).ifPresent(job -> descend(job, version.id().value()));
+    RecordRows.addToChangeFeed(tables, version);
+    if (tracksDescendants) {
+      producer(version).ifPresent(job -> addDescendant(job, version.id().value()));
     }
   }
 
@@ -199,14 +200,14 @@ final class RecordApplier {
 
   /// Records that a version or a job derives from the job `ancestor`, whose record must therefore
   /// be kept.
-  private void descend(JobId ancestor, Id128 descendant) {
+  private void addDescendant(JobId ancestor, Id128 descendant) {
     tables.put(Table.DESCENDANTS, Keys.descendant(ancestor, descendant), NO_BYTES);
-    JobIndex.used(tables, ancestor);
+    JobIndex.markUsed(tables, ancestor);
   }
 
-  private void undescend(JobId ancestor, Id128 descendant) {
+  private void removeDescendant(JobId ancestor, Id128 descendant) {
     tables.remove(Table.DESCENDANTS, Keys.descendant(ancestor, descendant));
-    JobIndex.maybeUnused(tables, ancestor);
+    JobIndex.markMaybeUnused(tables, ancestor);
   }
 
   private void dropParts(JobId id) {
@@ -235,17 +236,18 @@ final class RecordApplier {
 
   private void keepSources(JobId id, List<SourceRecords.Source> sources) {
     RecordRows.write(tables, SourceRecords.ofJob(id, sources));
-    producers(sources).forEach(job -> descend(job, id.value()));
+    producers(sources).forEach(job -> addDescendant(job, id.value()));
   }
 
   /// Sources that are added to a job later keep their producing jobs' records alive, just as the
   /// original sources do.
   private void keepProducers(RecordChange change) {
-    if (noteAddedSources
+    if (tracksAddedSources
         && change.kind().equals(SourceRecords.OF_JOB)
         && change.value().isPresent()) {
       Id128 reader = SourceRecords.jobOf(change.key()).value();
-      producers(SourceRecords.decode(change.value().get())).forEach(job -> descend(job, reader));
+      producers(SourceRecords.decode(change.value().get()))
+          .forEach(job -> addDescendant(job, reader));
     }
   }
 
@@ -258,7 +260,8 @@ final class RecordApplier {
         CatalogQuery.ListRecords.all(
                 list -> RecordRows.page(tables, list), SourceRecords.OF_JOB, id + "/")
             .toList()) {
-      producers(SourceRecords.decode(record.value())).forEach(job -> undescend(job, id.value()));
+      producers(SourceRecords.decode(record.value()))
+          .forEach(job -> removeDescendant(job, id.value()));
       RecordRows.write(tables, List.of(RecordChange.delete(record.kind(), record.key())));
     }
   }
@@ -269,7 +272,7 @@ final class RecordApplier {
     dropParts(job.id());
     HistoryRows.remove(tables, job.id());
     tables.remove(Table.JOBS, Keys.job(job.id()));
-    job.reusedFrom().ifPresent(origin -> undescend(origin, job.id().value()));
+    job.reusedFrom().ifPresent(origin -> removeDescendant(origin, job.id().value()));
     Optional<Sha256> key = job.provenance().flatMap(Provenance::result);
     if (key.flatMap(rows::result).filter(row -> row.job().equals(job.id())).isPresent()) {
       tables.remove(Table.RESULTS, key.orElseThrow().value().toArray());
@@ -297,7 +300,7 @@ final class RecordApplier {
       makeNewestCurrent(bucketId, version.key());
     }
     chunks(version).forEach(this::removeReference);
-    producer(version).ifPresent(job -> undescend(job, version.id().value()));
+    producer(version).ifPresent(job -> removeDescendant(job, version.id().value()));
   }
 
   private void makeNewestCurrent(long bucketId, ObjectKey key) {
@@ -349,11 +352,11 @@ final class RecordApplier {
   }
 
   private void addReference(ChunkId chunk) {
-    tables.put(Table.CHUNKS, Keys.chunk(chunk), Keys.number(rows.count(chunk) + 1));
+    tables.put(Table.CHUNKS, Keys.chunk(chunk), Keys.number(rows.referenceCount(chunk) + 1));
   }
 
   private void removeReference(ChunkId chunk) {
-    long count = rows.count(chunk);
+    long count = rows.referenceCount(chunk);
     Check.that(count > 0, "chunk %s is named and counted 0", chunk);
     if (count > 1) {
       tables.put(Table.CHUNKS, Keys.chunk(chunk), Keys.number(count - 1));
@@ -366,10 +369,10 @@ final class RecordApplier {
   /// Marks unreferenced chunks so that they can never be referenced again, and drops a page of
   /// marks that have expired.
   private void condemn(CatalogRecord.ChunksCondemned condemned) {
-    long oldestMillis = Math.max(0, condemned.timeMillis() - CONDEMNED_MILLIS);
+    long oldestMillis = Math.max(0, condemned.timeMillis() - CONDEMNATION_LIFETIME_MILLIS);
     List<ChunkId> expired = rows.condemnedBefore(oldestMillis, Limits.PAGE_ENTRIES);
-    if (notePardons && !expired.isEmpty()) {
-      count(Rows.Counter.PARDON, rows.condemned(expired.getLast()).orElseThrow() + 1);
+    if (tracksDroppedCondemnations && !expired.isEmpty()) {
+      setCounter(Rows.Counter.PARDON, rows.condemned(expired.getLast()).orElseThrow() + 1);
     }
     expired.forEach(this::dropCondemnedMark);
     for (ChunkId chunk : condemned.chunks()) {
@@ -387,8 +390,8 @@ final class RecordApplier {
     }
   }
 
-  private void offer(ChunkId chunk) {
-    if (rows.count(chunk) == 0) {
+  private void markGarbageIfUnreferenced(ChunkId chunk) {
+    if (rows.referenceCount(chunk) == 0) {
       tables.put(Table.GARBAGE, Keys.chunk(chunk), NO_BYTES);
     }
   }

@@ -53,7 +53,7 @@ final class RecordRows {
   }
 
   /// Adds a new version to the [ChangeFeed], if its bucket is watched.
-  static void feed(Overlay tables, ObjectVersion added) {
+  static void addToChangeFeed(Overlay tables, ObjectVersion added) {
     if (tables.get(Table.META, key(ChangeFeed.WATCHED, added.bucket().value())) != null) {
       write(tables, List.of(ChangeFeed.of(added)));
     }

@@ -15,13 +15,13 @@ public final class ReferencedChunkCheck {
   public record Count(long versions, long withoutBytes) {}
 
   /// Reads all versions to count them.
-  public static Count count(CatalogView view, Predicate<ChunkId> there) {
+  public static Count count(CatalogView view, Predicate<ChunkId> chunkExists) {
     long[] counts = new long[2];
     UsersVersions.forEach(
         view,
         version -> {
           if (version instanceof StoredVersion) {
-            counts[RecordApplier.chunks(version).stream().allMatch(there) ? 0 : 1]++;
+            counts[RecordApplier.chunks(version).stream().allMatch(chunkExists) ? 0 : 1]++;
           }
         });
     return new Count(counts[0], counts[1]);

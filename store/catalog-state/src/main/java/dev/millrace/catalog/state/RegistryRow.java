@@ -15,7 +15,7 @@ final class RegistryRow {
 
   private RegistryRow() {}
 
-  static boolean hasKey(byte[] key) {
+  static boolean isRegistryKey(byte[] key) {
     return Arrays.equals(key, KEY);
   }
 

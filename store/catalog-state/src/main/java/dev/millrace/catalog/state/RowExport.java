@@ -17,36 +17,38 @@ public final class RowExport {
   private static final Set<Table> DERIVED =
       EnumSet.of(Table.OBJECTS, Table.DELETED, Table.VERSION_IDS, Table.CHUNKS);
 
-  private static final Set<Table> OF_MACHINES =
+  private static final Set<Table> MACHINE_SPECIFIC =
       EnumSet.of(Table.GARBAGE, Table.CONDEMNED, Table.SESSIONS);
 
   private final CatalogView view;
 
   /// The id of the system bucket that holds the catalog's own snapshots. Its versions and chunks
   /// aren't exported.
-  private final long copies;
+  private final long snapshotBucketId;
 
-  private final Set<ChunkId> chunksOfCopies = new HashSet<>();
+  private final Set<ChunkId> snapshotChunks = new HashSet<>();
 
   public RowExport(CatalogView view) {
     this.view = view;
-    this.copies = new Rows(view).bucket(BucketName.CATALOG).map(Bucket::id).orElse(0L);
+    this.snapshotBucketId = new Rows(view).bucket(BucketName.CATALOG).map(Bucket::id).orElse(0L);
     forEach(
         Table.VERSIONS,
-        Keys.number(copies),
-        row -> chunksOfCopies.addAll(RecordApplier.chunks(row.version(BucketName.CATALOG))));
+        Keys.number(snapshotBucketId),
+        row -> snapshotChunks.addAll(RecordApplier.chunks(row.version(BucketName.CATALOG))));
   }
 
   /// Exports the rows that aren't versions.
   public void general(Consumer<CatalogRow> sink) {
     for (Table table : Table.values()) {
-      if (table != Table.VERSIONS && !DERIVED.contains(table) && !OF_MACHINES.contains(table)) {
+      if (table != Table.VERSIONS
+          && !DERIVED.contains(table)
+          && !MACHINE_SPECIFIC.contains(table)) {
         forEach(
             table,
             new byte[0],
             row -> {
               if (table != Table.META
-                  || !(RegistryRow.hasKey(row.key()) || LeaseRows.hasKey(row.key()))) {
+                  || !(RegistryRow.isRegistryKey(row.key()) || LeaseRows.isLeaseKey(row.key()))) {
                 sink.accept(row);
               }
             });
@@ -60,7 +62,7 @@ public final class RowExport {
         Table.VERSIONS,
         new byte[0],
         row -> {
-          if (row.bucketId() != copies) {
+          if (row.bucketId() != snapshotBucketId) {
             sink.accept(row);
           }
         });
@@ -71,7 +73,7 @@ public final class RowExport {
     try (CatalogView.RowCursor rows = view.range(Table.CHUNKS, new byte[0])) {
       for (; rows.valid(); rows.next()) {
         ChunkId chunk = Keys.chunk(rows.key());
-        if (!chunksOfCopies.contains(chunk)) {
+        if (!snapshotChunks.contains(chunk)) {
           sink.accept(chunk);
         }
       }

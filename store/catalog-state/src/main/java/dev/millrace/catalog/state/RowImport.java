@@ -27,7 +27,7 @@ public final class RowImport {
 
   private final CatalogTables tables;
   private final Set<Long> buckets = new HashSet<>();
-  private final Set<Long> unnamedBuckets = new TreeSet<>();
+  private final Set<Long> missingBucketIds = new TreeSet<>();
   private byte[] lastObject = {};
   private long lastSequence;
 
@@ -41,16 +41,18 @@ public final class RowImport {
     for (CatalogRow row : rows) {
       changes.put(row.table(), row.key(), row.value());
       row.bucket().ifPresent(bucket -> buckets.add(bucket.id()));
-      List<ChunkId> named =
+      List<ChunkId> referencedChunks =
           switch (row.table()) {
             case VERSIONS -> RecordApplier.chunks(index(row, changes));
             case TASKS -> RecordApplier.chunks(RowCodec.task(row.value()).output());
             case HELD -> RowCodec.held(row.value());
             default -> List.of();
           };
-      for (ChunkId chunk : named) {
+      for (ChunkId chunk : referencedChunks) {
         changes.put(
-            Table.CHUNKS, Keys.chunk(chunk), Keys.number(new Rows(changes).count(chunk) + 1));
+            Table.CHUNKS,
+            Keys.chunk(chunk),
+            Keys.number(new Rows(changes).referenceCount(chunk) + 1));
       }
     }
     write(changes);
@@ -61,7 +63,7 @@ public final class RowImport {
     ObjectVersion version = row.version(BucketName.CATALOG);
     lastSequence = Math.max(lastSequence, version.sequence());
     if (!buckets.contains(row.bucketId())) {
-      unnamedBuckets.add(row.bucketId());
+      missingBucketIds.add(row.bucketId());
     }
     byte[] key = Keys.keyOfVersion(row.key());
     changes.put(
@@ -99,10 +101,10 @@ public final class RowImport {
   /// @param millis the time at which the rows were exported
   public List<BucketName> replaceLost(int format, long millis) {
     Overlay changes = new Overlay(tables);
-    List<Bucket> standIns = unnamedBuckets.stream().map(RowImport::standInBucket).toList();
+    List<Bucket> standIns = missingBucketIds.stream().map(RowImport::standInBucket).toList();
     standIns.forEach(it -> changes.put(Table.BUCKETS, Keys.bucket(it.name()), RowCodec.write(it)));
-    Stream.concat(buckets.stream(), unnamedBuckets.stream())
-        .forEach(id -> raise(changes, Rows.Counter.BUCKET, id));
+    Stream.concat(buckets.stream(), missingBucketIds.stream())
+        .forEach(id -> raiseCounter(changes, Rows.Counter.BUCKET, id));
     try (CatalogView.RowCursor chunks = tables.range(Table.CHUNKS, new byte[0])) {
       for (; chunks.valid(); chunks.next()) {
         VolumeId id = Keys.chunk(chunks.key()).volume();
@@ -111,28 +113,28 @@ public final class RowImport {
               new Volume(id, new StoragePolicy.Replicated(1), List.of(), Volume.State.LOST, 1);
           changes.put(Table.VOLUMES, Keys.volume(id), RowCodec.write(volume));
         }
-        raise(changes, Rows.Counter.VOLUME, id.value());
+        raiseCounter(changes, Rows.Counter.VOLUME, id.value());
       }
     }
     try (CatalogView.RowCursor volumes = tables.range(Table.VOLUMES, new byte[0])) {
       for (; volumes.valid(); volumes.next()) {
-        raise(changes, Rows.Counter.VOLUME, RowCodec.volume(volumes.value()).id().value());
+        raiseCounter(changes, Rows.Counter.VOLUME, RowCodec.volume(volumes.value()).id().value());
       }
     }
     try (CatalogView.RowCursor meta = tables.range(Table.META, new byte[0])) {
       for (; meta.valid(); meta.next()) {
         RecordRows.parse(meta.key(), meta.value())
-            .ifPresent(record -> raise(changes, Rows.Counter.REVISION, record.revision()));
+            .ifPresent(record -> raiseCounter(changes, Rows.Counter.REVISION, record.revision()));
       }
     }
-    raise(changes, Rows.Counter.SEQUENCE, lastSequence);
-    raise(changes, Rows.Counter.FORMAT, format);
-    raise(changes, Rows.Counter.TIME, millis);
+    raiseCounter(changes, Rows.Counter.SEQUENCE, lastSequence);
+    raiseCounter(changes, Rows.Counter.FORMAT, format);
+    raiseCounter(changes, Rows.Counter.TIME, millis);
     write(changes);
     return standIns.stream().map(Bucket::name).toList();
   }
 
-  private static void raise(Overlay changes, Rows.Counter counter, long least) {
+  private static void raiseCounter(Overlay changes, Rows.Counter counter, long least) {
     if (new Rows(changes).last(counter) < least) {
       changes.put(Table.META, counter.key(), Keys.number(least));
     }
@@ -140,9 +142,9 @@ public final class RowImport {
 
   /// Replaces the row of each volume, so that a restore can assign the volumes to the new machines.
   ///
-  /// @param place returns the new row, given the old one and whether any of the volume's chunks is
-  ///   referenced
-  public void placeVolumes(BiFunction<Volume, Boolean, Volume> place) {
+  /// @param reassign returns the new row, given the old one and whether any of the volume's chunks
+  ///   is referenced
+  public void placeVolumes(BiFunction<Volume, Boolean, Volume> reassign) {
     Overlay changes = new Overlay(tables);
     try (CatalogView.RowCursor volumes = tables.range(Table.VOLUMES, new byte[0])) {
       for (; volumes.valid(); volumes.next()) {
@@ -150,7 +152,7 @@ public final class RowImport {
           changes.put(
               Table.VOLUMES,
               volumes.key(),
-              RowCodec.write(place.apply(RowCodec.volume(volumes.value()), chunks.valid())));
+              RowCodec.write(reassign.apply(RowCodec.volume(volumes.value()), chunks.valid())));
         }
       }
     }

@@ -85,7 +85,7 @@ final class Rows {
   }
 
   /// The maximum number of buckets searched for a suggestion when a name is mistyped.
-  private static final int NEAREST_BUCKETS = 1_000;
+  private static final int MAX_SUGGESTION_CANDIDATES = 1_000;
 
   private final CatalogView view;
 
@@ -122,7 +122,7 @@ final class Rows {
     List<String> others = new ArrayList<>();
     try (CatalogView.RowCursor buckets = view.rows(Table.BUCKETS)) {
       for (buckets.seek(new byte[0]);
-          buckets.valid() && others.size() < NEAREST_BUCKETS;
+          buckets.valid() && others.size() < MAX_SUGGESTION_CANDIDATES;
           buckets.next()) {
         BucketName other = RowCodec.bucket(buckets.value()).name();
         if (!other.system()) {
@@ -269,12 +269,12 @@ final class Rows {
     return Optional.empty();
   }
 
-  long count(ChunkId chunk) {
+  long referenceCount(ChunkId chunk) {
     byte[] row = view.get(Table.CHUNKS, Keys.chunk(chunk));
     return row == null ? 0 : Keys.number(row);
   }
 
-  boolean garbage(ChunkId chunk) {
+  boolean isGarbage(ChunkId chunk) {
     return view.get(Table.GARBAGE, Keys.chunk(chunk)) != null;
   }
 

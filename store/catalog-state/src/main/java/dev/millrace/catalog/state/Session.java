@@ -86,7 +86,7 @@ final class Session {
     return Optional.ofNullable(refused.get(number));
   }
 
-  void note(long number, Outcome outcome) {
+  void recordOutcome(long number, Outcome outcome) {
     switch (outcome) {
       case Outcome.Executed done -> executed.put(number, CompactResult.of(done.result()));
       case Outcome.Refused refusal -> refused.put(number, refusal);

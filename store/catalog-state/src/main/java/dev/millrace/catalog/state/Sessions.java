@@ -25,18 +25,18 @@ final class Sessions {
   static final int MAX_SESSIONS = 1_024;
 
   private final Overlay tables;
-  private final boolean keepDetails;
+  private final boolean storesErrorDetails;
   private final Rows rows;
-  private final Map<Id128, Session> used = new HashMap<>();
+  private final Map<Id128, Session> loadedSessions = new HashMap<>();
 
   Sessions(Overlay tables, int format) {
-    this.keepDetails = format >= FeatureFormat.RELEASE_07;
+    this.storesErrorDetails = format >= FeatureFormat.RELEASE_07;
     this.tables = tables;
     this.rows = new Rows(tables);
   }
 
   /// Executes a command, or returns its earlier outcome if it has already been decided.
-  Outcome once(CommandId id, CatalogCommand<?> command, Supplier<Outcome> execution) {
+  Outcome executeOnce(CommandId id, CatalogCommand<?> command, Supplier<Outcome> execution) {
     Optional<Session> found = find(id.session());
     if (found.isEmpty()) {
       return unknown("session " + id.session());
@@ -55,9 +55,9 @@ final class Sessions {
       return refused.get();
     }
     Outcome outcome = execution.get();
-    session.note(
+    session.recordOutcome(
         id.number(),
-        !keepDetails && outcome instanceof Outcome.Refused it
+        !storesErrorDetails && outcome instanceof Outcome.Refused it
             ? new Outcome.Refused(it.code(), it.message())
             : outcome);
     return outcome;
@@ -72,7 +72,7 @@ final class Sessions {
   /// Returns the session with this id, opening it if it is new. Returns empty if it may have been
   /// dropped.
   private Optional<Session> find(Id128 id) {
-    Session session = used.get(id);
+    Session session = loadedSessions.get(id);
     if (session != null) {
       return Optional.of(session);
     }
@@ -86,13 +86,13 @@ final class Sessions {
       drop(opened - MAX_SESSIONS);
     }
     session = row == null ? new Session() : Session.read(row);
-    used.put(id, session);
+    loadedSessions.put(id, session);
     return Optional.of(session);
   }
 
   /// Drops the sessions that began when no more than `sessions` had been opened.
   private void drop(long sessions) {
-    used.keySet().removeIf(id -> id.high() <= sessions);
+    loadedSessions.keySet().removeIf(id -> id.high() <= sessions);
     List<byte[]> dropped = new ArrayList<>();
     try (CatalogView.RowCursor cursor = tables.rows(Table.SESSIONS)) {
       for (cursor.seek(new byte[0]);
@@ -106,6 +106,7 @@ final class Sessions {
 
   /// Writes the changed sessions to the tables, once for all commands of the entry.
   void write() {
-    used.forEach((id, session) -> tables.put(Table.SESSIONS, Keys.id(id), session.write()));
+    loadedSessions.forEach(
+        (id, session) -> tables.put(Table.SESSIONS, Keys.id(id), session.write()));
   }
 }

@@ -43,7 +43,7 @@ import java.util.stream.Stream;
 /// the changes is applied, and the step's files are saved in a conflict folder instead. See
 /// decision 255.
 final class StepCommit {
-  private final CommandDecider versions;
+  private final CommandDecider decider;
   private final Rows rows;
   private final List<CatalogRecord> records;
   private final Job job;
@@ -56,12 +56,12 @@ final class StepCommit {
   private long idsTaken;
 
   StepCommit(
-      CommandDecider versions,
+      CommandDecider decider,
       Rows rows,
       List<CatalogRecord> records,
       Job job,
       PublishStep command) {
-    this.versions = versions;
+    this.decider = decider;
     this.rows = rows;
     this.records = records;
     this.job = job;
@@ -86,11 +86,13 @@ final class StepCommit {
         Stream.concat(
                 report.written().stream().map(file -> written(file.key(), file)),
                 report.copied().stream().map(this::copied))
-            .filter(file -> !isFolderOfOthers(file.key()))
+            .filter(file -> !isFolderCreatedConcurrently(file.key()))
             .toList();
     int first = records.size();
-    versions.addVersions(bucket, files);
-    report.removed().stream().filter(key -> !isFolderOfOthers(key)).forEach(this::remove);
+    decider.addVersions(bucket, files);
+    report.removed().stream()
+        .filter(key -> !isFolderCreatedConcurrently(key))
+        .forEach(this::remove);
     List<CatalogRecord> changes = records.subList(first, records.size());
     List<StoredVersion> conflicts = new OverwriteCheck(rows).conflicts(policy, changes);
     List<PublishedFile> results = new ArrayList<>();
@@ -101,7 +103,7 @@ final class StepCommit {
     report.stdout().ifPresent(out -> results.add(written(StepResult.stdout(job.id()).key(), out)));
     report.stderr().ifPresent(err -> results.add(written(StepResult.stderr(job.id()).key(), err)));
     if (!results.isEmpty()) {
-      versions.addVersions(rows.requireBucket(BucketName.RESULTS), results);
+      decider.addVersions(rows.requireBucket(BucketName.RESULTS), results);
     }
     Job ended =
         job.withInputs(inputs)
@@ -214,13 +216,13 @@ final class StepCommit {
 
   private void remove(ObjectKey key) {
     if (current(key).isPresent()) {
-      versions.addDeleteMarker(new CatalogCommand.AddDeleteMarker(bucket.name(), key, nextId()));
+      decider.addDeleteMarker(new CatalogCommand.AddDeleteMarker(bucket.name(), key, nextId()));
     }
   }
 
   /// Whether someone else has stored a marker for this folder since the step started. Steps that
   /// run at the same time often create the same folder, which isn't a conflict.
-  private boolean isFolderOfOthers(ObjectKey key) {
+  private boolean isFolderCreatedConcurrently(ObjectKey key) {
     return key.value().endsWith("/")
         && current(key).filter(row -> row.sequence() > policy.cutoff().orElseThrow()).isPresent();
   }

@@ -19,7 +19,7 @@ public final class StoredFormat {
   public static void requireKnown(CatalogView view) {
     int format = of(view);
     if (format > EntryCodec.FORMAT) {
-      throw ValueCodec.newer("its content of format " + format);
+      throw ValueCodec.newerReleaseError("its content of format " + format);
     }
   }
 }

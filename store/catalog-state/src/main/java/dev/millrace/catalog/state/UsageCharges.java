@@ -50,13 +50,13 @@ final class UsageCharges {
   }
 
   /// Registers the owner of a job that may not be in the tables yet.
-  void expect(Job job) {
+  void registerOwner(Job job) {
     owners.put(job.id(), job.spec().owner());
   }
 
   /// Returns the charge for adding or removing a version, or empty if it isn't charged to anyone.
-  Optional<Charge> of(ObjectVersion any, boolean added) {
-    if (!(any instanceof StoredVersion version)) {
+  Optional<Charge> of(ObjectVersion versionOrMarker, boolean added) {
+    if (!(versionOrMarker instanceof StoredVersion version)) {
       return Optional.empty();
     }
     BucketName bucket = version.bucket();

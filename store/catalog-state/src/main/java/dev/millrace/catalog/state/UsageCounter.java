@@ -36,10 +36,10 @@ import org.jspecify.annotations.Nullable;
 final class UsageCounter {
   /// The maximum number of older rows counted in one batch, because a batch delays the commands
   /// after it.
-  static final int STEP_ROWS = 5000;
+  static final int BATCH_ROWS = 5000;
 
   /// A batch also ends after this many bytes, because the row of a large file is large.
-  private static final long STEP_BYTES = 16 * ByteUnits.MIB;
+  private static final long BATCH_BYTES = 16 * ByteUnits.MIB;
 
   private static final List<Table> TABLES = List.of(Table.VERSIONS, Table.OBJECTS);
 
@@ -65,13 +65,13 @@ final class UsageCounter {
   /// Checks a command's decided records against the quotas, without changing any table.
   ///
   /// @throws MillraceException QUOTA_EXCEEDED
-  void admit(List<CatalogRecord> records) {
+  void requireWithinQuotas(List<CatalogRecord> records) {
     if (cursor == null) {
       return;
     }
     for (CatalogRecord record : records) {
       if (record instanceof CatalogRecord.JobSet(Job job)) {
-        charges.expect(job);
+        charges.registerOwner(job);
       }
     }
     List<UsageCharges.Charge> all = new ArrayList<>();
@@ -94,11 +94,11 @@ final class UsageCounter {
   /// @param write adds the version to the tables, or removes it from them
   void count(long bucketId, ObjectVersion version, boolean added, Runnable write) {
     byte[] key = version.key().utf8();
-    if (covers(Table.VERSIONS, Keys.version(bucketId, key, version.sequence()))) {
+    if (isAlreadyCounted(Table.VERSIONS, Keys.version(bucketId, key, version.sequence()))) {
       charge(version, added);
     }
     byte[] object = Keys.object(bucketId, key);
-    if (version.bucket().system() || !covers(Table.OBJECTS, object)) {
+    if (version.bucket().system() || !isAlreadyCounted(Table.OBJECTS, object)) {
       write.run();
       return;
     }
@@ -110,7 +110,7 @@ final class UsageCounter {
   }
 
   /// Applies any quota changes among these record changes. Call this before they are written.
-  void follow(List<RecordChange> changes) {
+  void applyQuotaChanges(List<RecordChange> changes) {
     for (RecordChange change : changes) {
       if (cursor != null && change.kind().equals(QuotaRecords.QUOTA)) {
         totals.changeQuota(
@@ -131,7 +131,7 @@ final class UsageCounter {
   }
 
   /// Counts the next batch of older rows.
-  void extend() {
+  void countNextBatch() {
     if (cursor == null || cursor.length > 0) {
       byte[] next = countAfter(cursor == null ? new byte[1] : cursor);
       cursor = next;
@@ -148,8 +148,8 @@ final class UsageCounter {
   private byte[] countAfter(byte[] from) {
     Map<Long, BucketName> names = new Rows(tables).bucketNames();
     byte[] first = Keys.after(Arrays.copyOfRange(from, 1, from.length));
-    int rowsLeft = STEP_ROWS;
-    long bytesLeft = STEP_BYTES;
+    int rowsLeft = BATCH_ROWS;
+    long bytesLeft = BATCH_BYTES;
     for (Table table : TABLES.subList(from[0], TABLES.size())) {
       try (CatalogView.RowCursor rows = tables.rows(table)) {
         for (rows.seek(first); rows.valid(); rows.next()) {
@@ -190,7 +190,7 @@ final class UsageCounter {
     return row == null ? StorageUse.NONE : StorageUse.ofCurrent(ListingRow.read(row).sizeBytes());
   }
 
-  private boolean covers(Table table, byte[] key) {
+  private boolean isAlreadyCounted(Table table, byte[] key) {
     return cursor != null
         && (cursor.length == 0 || Arrays.compareUnsigned(position(table, key), cursor) <= 0);
   }

@@ -26,7 +26,7 @@ final class UsageTotals {
   /// Adds a change to a scope's total, and to that of the account that created the scope.
   void add(QuotaScope scope, StorageUse change) {
     totals.put(scope, use(scope).plus(change));
-    quota(scope).maker().ifPresent(maker -> totals.put(maker, use(maker).plus(change)));
+    quota(scope).maker().ifPresent(creator -> totals.put(creator, use(creator).plus(change)));
   }
 
   /// Fails as [Quota#require] does, for the sum of these changes.
@@ -36,7 +36,7 @@ final class UsageTotals {
       sums.merge(charge.scope(), charge.change(), StorageUse::plus);
       quota(charge.scope())
           .maker()
-          .ifPresent(maker -> sums.merge(maker, charge.change(), StorageUse::plus));
+          .ifPresent(creator -> sums.merge(creator, charge.change(), StorageUse::plus));
     }
     sums.forEach((scope, sum) -> quota(scope).require(scope, use(scope), sum));
   }

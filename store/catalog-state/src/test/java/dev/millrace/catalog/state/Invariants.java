@@ -92,7 +92,7 @@ public final class Invariants {
     var records = new QuotaRecords(queries::execute);
     for (Bucket bucket :
         queries.execute(new CatalogQuery.ListBuckets(Optional.empty())).entries()) {
-      if (records.counted() && !bucket.name().system()) {
+      if (records.isCountComplete() && !bucket.name().system()) {
         StorageUse counted = records.use(QuotaScope.of(bucket.name()));
         LongSummaryStatistics all = sizes(view, Table.VERSIONS, bucket);
         LongSummaryStatistics current = sizes(view, Table.OBJECTS, bucket);

@@ -169,10 +169,11 @@ final class UsageCounterTest extends AbstractResultsTest {
         () ->
             put(
                 random.nextBoolean() ? BUCKET : OTHER,
-                "k" + random.nextInt(UsageCounter.STEP_ROWS),
+                "k" + random.nextInt(UsageCounter.BATCH_ROWS),
                 1 + random.nextInt(99));
     Iterator<Object> old =
-        together(Stream.generate(anyPut).limit(UsageCounter.STEP_ROWS * 5 / 2).toList()).iterator();
+        together(Stream.generate(anyPut).limit(UsageCounter.BATCH_ROWS * 5 / 2).toList())
+            .iterator();
     // A master of release 0.2 must get the same tables.
     assertThat(rows()).noneMatch(row -> row.contains(Text.hex("usage".getBytes(UTF_8))));
     assertThat(EntryCodec.formatOf(new CatalogCommand.CountUsage())).isGreaterThan(format);
@@ -180,7 +181,7 @@ final class UsageCounterTest extends AbstractResultsTest {
     format = FeatureFormat.INDEXES;
     limit(DATA, Long.MAX_VALUE, ANNA);
     int steps = 0;
-    for (; !records.counted(); steps++) {
+    for (; !records.isCountComplete(); steps++) {
       for (int i = 0; i < 50; i++) {
         run(anyPut.get());
         destroy((StoredVersion) old.next());

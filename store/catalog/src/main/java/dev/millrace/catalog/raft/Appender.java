@@ -15,7 +15,7 @@ import org.apache.ratis.statemachine.SnapshotInfo;
 /// one. Thread-safe.
 final class Appender extends GrpcLogAppender {
   private final long timeoutMillis;
-  private final AtomicLong awaitedIndex = new AtomicLong();
+  private final AtomicLong indexToAnnounce = new AtomicLong();
   private final AtomicLong announcedIndex = new AtomicLong();
 
   Appender(RaftServer.Division server, LeaderState leader, FollowerInfo follower) {
@@ -28,7 +28,7 @@ final class Appender extends GrpcLogAppender {
   /// Promptly tells the follower that this entry is committed, instead of leaving that to the next
   /// entry or heartbeat.
   void announceCommit(long index) {
-    if (awaitedIndex.getAndAccumulate(index, Math::max) < index) {
+    if (indexToAnnounce.getAndAccumulate(index, Math::max) < index) {
       notifyLogAppender();
     }
   }
@@ -50,7 +50,7 @@ final class Appender extends GrpcLogAppender {
   /// commit index while entries are in flight, so in that case this waits for their response, which
   /// wakes the appender.
   private void triggerAwaitedHeartbeat() {
-    long index = awaitedIndex.get();
+    long index = indexToAnnounce.get();
     if (index > getFollower().getCommitIndex()
         && !hasAppendEntries()
         && !hasPendingDataRequests()

@@ -31,7 +31,7 @@ final class CatalogFiles {
               .formatted(denied.getFile()),
           cause);
     }
-    return full(cause)
+    return isDiskFull(cause)
         ? new MillraceException(
             ErrorCode.DISK_FULL, "catalog " + path + ": the disk is full: free space on it", cause)
         : new MillraceException(
@@ -41,7 +41,7 @@ final class CatalogFiles {
   }
 
   /// Whether a failure or one of its causes reports a full disk.
-  static boolean full(@Nullable Throwable failure) {
+  static boolean isDiskFull(@Nullable Throwable failure) {
     for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
       if (SystemError.of(cause) == SystemError.NO_SPACE) {
         return true;

@@ -58,13 +58,13 @@ public final class CatalogFolder {
   /// to a master.
   ///
   /// @throws MillraceException for the same reasons as [RaftCatalog#open]
-  public static ClusterId found(CatalogConfig config) {
+  public static ClusterId foundCluster(CatalogConfig config) {
     try (FolderLock _ = FolderLock.take(config.folder())) {
-      FolderIdentity was = MasterFolder.identity(config.folder());
-      if (!was.inCluster()) {
-        new MasterFolder(config).found(was.lineage());
+      FolderIdentity identity = MasterFolder.identity(config.folder());
+      if (!identity.inCluster()) {
+        new MasterFolder(config).found(identity.lineage());
       }
-      return new ClusterId(was.cluster());
+      return new ClusterId(identity.cluster());
     }
   }
 
@@ -76,11 +76,12 @@ public final class CatalogFolder {
   ///   the same reasons as [RaftCatalog#open]
   public static long recoverAlone(CatalogConfig config) {
     try (FolderLock _ = FolderLock.take(config.folder())) {
-      FolderIdentity was =
+      FolderIdentity identity =
           FolderIdentity.read(config.folder())
               .filter(FolderIdentity::inCluster)
               .orElseThrow(() -> MasterFolder.holdsNothing(config.folder()));
-      long life = was.state() == FolderIdentity.State.FOUNDING ? was.life() : was.life() + 1;
+      long life =
+          identity.state() == FolderIdentity.State.FOUNDING ? identity.life() : identity.life() + 1;
       new MasterFolder(config).found(new Lineage(life, config.ids().timeOrdered()));
       return life;
     }

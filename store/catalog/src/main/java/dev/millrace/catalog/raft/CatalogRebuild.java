@@ -14,7 +14,7 @@ import java.util.Optional;
 /// (`CreateVolume`, in numerical order) and versions (`ImportVersion`, oldest first for each key).
 /// Closing without calling [#finish] leaves no catalog. Not thread-safe.
 public final class CatalogRebuild implements AutoCloseable {
-  private static final int ENTRY_COMMANDS = 1000;
+  private static final int COMMANDS_PER_ENTRY = 1000;
 
   private final CatalogConfig config;
   private final FolderLock lock;
@@ -46,7 +46,7 @@ public final class CatalogRebuild implements AutoCloseable {
       newestMillis = Math.max(newestMillis, version.createdMillis());
     }
     waiting.add(command);
-    if (waiting.size() == ENTRY_COMMANDS) {
+    if (waiting.size() == COMMANDS_PER_ENTRY) {
       execute();
     }
   }

@@ -63,7 +63,7 @@ final class CatalogStateMachine extends BaseStateMachine {
   private final AtomicLong bytesSinceCheckpoint = new AtomicLong();
   private volatile Set<Thread> otherLogWriters = Set.of();
   private volatile Set<Thread> logWriters = Set.of();
-  private final Object progress = new Object();
+  private final Object appliedMonitor = new Object();
   private volatile RaftTransport transport = RaftTransport.singleVoter(_ -> {});
   private volatile Runnable onApplied = () -> {};
   private volatile LongSupplier currentTerm = () -> PendingEntry.ANY_TERM;
@@ -118,23 +118,23 @@ final class CatalogStateMachine extends BaseStateMachine {
   /// Waits until the entry at `index` has been applied to the tables.
   ///
   /// @return false if the wait timed out
-  boolean awaitApplied(long index, Duration atMost) throws InterruptedException {
-    long endNanos = Clock.system().nanoTime() + atMost.toNanos();
-    synchronized (progress) {
+  boolean awaitApplied(long index, Duration timeout) throws InterruptedException {
+    long endNanos = Clock.system().nanoTime() + timeout.toNanos();
+    synchronized (appliedMonitor) {
       while (tables.applied().index() < index) {
         long leftNanos = endNanos - Clock.system().nanoTime();
         if (leftNanos <= 0) {
           return false;
         }
-        TimeUnit.NANOSECONDS.timedWait(progress, leftNanos);
+        TimeUnit.NANOSECONDS.timedWait(appliedMonitor, leftNanos);
       }
       return true;
     }
   }
 
-  private void progressed() {
-    synchronized (progress) {
-      progress.notifyAll();
+  private void signalApplied() {
+    synchronized (appliedMonitor) {
+      appliedMonitor.notifyAll();
     }
     onApplied.run();
   }
@@ -160,12 +160,12 @@ final class CatalogStateMachine extends BaseStateMachine {
 
   /// Registers an entry that this process is appending, so that its callers get their results when
   /// it is applied.
-  void expect(PendingEntry entry) {
+  void registerPending(PendingEntry entry) {
     pending.put(entry.callId(), entry);
   }
 
   /// Unregisters an entry, and returns whether it was still registered.
-  boolean release(PendingEntry entry) {
+  boolean unregisterPending(PendingEntry entry) {
     return pending.remove(entry.callId()) != null;
   }
 
@@ -221,7 +221,7 @@ final class CatalogStateMachine extends BaseStateMachine {
     }
     LOG.info("event=catalog-checkpoint-installed index={}", tables.applied().index());
     bytesSinceCheckpoint.set(0);
-    progressed();
+    signalApplied();
     core = new CatalogCore(tables);
     loadCheckpointMark();
     if (getLifeCycleState() == LifeCycle.State.PAUSED) {
@@ -279,7 +279,7 @@ final class CatalogStateMachine extends BaseStateMachine {
       }
       bytesSinceCheckpoint.addAndGet(body.size());
       updateLastAppliedTermIndex(at.term(), at.index());
-      progressed();
+      signalApplied();
       if (own != null) {
         own.complete(outcomes);
         onCompleted.accept(own);
@@ -324,7 +324,7 @@ final class CatalogStateMachine extends BaseStateMachine {
       transport.committed(LogEntryProto.newBuilder().setTerm(term).setIndex(index).build());
       core.skip(new Applied(term, index));
       super.notifyTermIndexUpdated(term, index);
-      progressed();
+      signalApplied();
       transport.roleChanged();
     } catch (MillraceException e) {
       failed(e, index);

@@ -32,16 +32,16 @@ final class CheckpointFolder implements StateMachineStorage {
 
   /// The maximum number of older checkpoints that are kept because a follower may be receiving
   /// them.
-  private static final int PINNED = 2;
+  private static final int MAX_PINNED = 2;
 
   private final Path folder;
   private final Path incoming;
-  private final Object exporting = new Object();
+  private final Object exportLock = new Object();
   private volatile LongSupplier pinnedAbove = () -> Long.MAX_VALUE;
 
   /// A cached description of the latest checkpoint. The leader requests it before each message to a
   /// follower, even while a checkpoint is being taken.
-  private volatile @Nullable SnapshotInfo described;
+  private volatile @Nullable SnapshotInfo cachedSnapshotInfo;
 
   CheckpointFolder(Path folder) {
     this.folder = folder.toAbsolutePath();
@@ -94,7 +94,7 @@ final class CheckpointFolder implements StateMachineStorage {
       CatalogFiles.deleteTree(unfinished);
     }
     CatalogFiles.syncFolder(folder);
-    described = null;
+    cachedSnapshotInfo = null;
     return at;
   }
 
@@ -105,7 +105,7 @@ final class CheckpointFolder implements StateMachineStorage {
   /// @return the exported checkpoint, or empty if there is none
   Optional<Found> export(Path target) throws IOException {
     Path linked = folder.resolveSibling("exporting");
-    synchronized (exporting) {
+    synchronized (exportLock) {
       CatalogFiles.deleteTree(linked);
       try {
         Optional<Found> latest = linkLatest(linked);
@@ -178,9 +178,9 @@ final class CheckpointFolder implements StateMachineStorage {
     if (names == null || names.length <= kept) {
       return;
     }
-    List<Path> tries = new ArrayList<>(CatalogFiles.list(incoming));
-    tries.sort(Comparator.comparingLong(path -> path.toFile().lastModified()));
-    for (Path failed : tries.subList(0, Math.max(0, tries.size() - kept))) {
+    List<Path> attempts = new ArrayList<>(CatalogFiles.list(incoming));
+    attempts.sort(Comparator.comparingLong(path -> path.toFile().lastModified()));
+    for (Path failed : attempts.subList(0, Math.max(0, attempts.size() - kept))) {
       CatalogFiles.deleteTree(failed);
     }
   }
@@ -205,7 +205,7 @@ final class CheckpointFolder implements StateMachineStorage {
 
   @Override
   public @Nullable SnapshotInfo getLatestSnapshot() {
-    SnapshotInfo known = described;
+    SnapshotInfo known = cachedSnapshotInfo;
     // Ratis replaces the whole folder when it has received a checkpoint.
     boolean stillThere =
         known != null && Files.exists(folder.resolve(known.getTerm() + "_" + known.getIndex()));
@@ -224,9 +224,9 @@ final class CheckpointFolder implements StateMachineStorage {
           files.add(new FileInfo(file, null));
         }
       }
-      described =
+      cachedSnapshotInfo =
           new FileListSnapshotInfo(files, latest.get().at().term(), latest.get().at().index());
-      return described;
+      return cachedSnapshotInfo;
     } catch (IOException e) {
       throw CatalogFiles.failure(folder, e);
     }
@@ -242,7 +242,7 @@ final class CheckpointFolder implements StateMachineStorage {
     long pinnedIndex = pinnedAbove.getAsLong();
     int pinned = 0;
     for (Found old : found.subList(0, Math.max(0, found.size() - keep))) {
-      if (old.at().index() > pinnedIndex && pinned < PINNED) {
+      if (old.at().index() > pinnedIndex && pinned < MAX_PINNED) {
         pinned++;
       } else {
         CatalogFiles.deleteTree(old.path());

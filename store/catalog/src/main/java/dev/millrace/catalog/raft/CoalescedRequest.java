@@ -17,7 +17,7 @@ final class CoalescedRequest<A> {
   private @Nullable CompletableFuture<A> next;
 
   @GuardedBy("this")
-  private boolean asking;
+  private boolean sending;
 
   /// @param request sends the request. It must not block indefinitely
   CoalescedRequest(Supplier<A> request) {
@@ -28,15 +28,17 @@ final class CoalescedRequest<A> {
     if (next == null) {
       next = new CompletableFuture<>();
     }
-    if (!asking) {
-      asking = true;
-      Thread.ofVirtual().name("master-request").start(this::ask);
+    if (!sending) {
+      sending = true;
+      Thread.ofVirtual().name("master-request").start(this::sendWhileCallersWait);
     }
     return next;
   }
 
-  private void ask() {
-    for (CompletableFuture<A> round = take(); round != null; round = take()) {
+  private void sendWhileCallersWait() {
+    for (CompletableFuture<A> round = takeWaitingCallers();
+        round != null;
+        round = takeWaitingCallers()) {
       try {
         round.complete(request.get());
       } catch (RuntimeException | Error e) {
@@ -45,10 +47,10 @@ final class CoalescedRequest<A> {
     }
   }
 
-  private synchronized @Nullable CompletableFuture<A> take() {
+  private synchronized @Nullable CompletableFuture<A> takeWaitingCallers() {
     CompletableFuture<A> round = next;
     next = null;
-    asking = round != null;
+    sending = round != null;
     return round;
   }
 }

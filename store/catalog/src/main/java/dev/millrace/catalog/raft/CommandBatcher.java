@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 /// entry and a disk sync all to itself. For the same reason, an entry may be delayed briefly to let
 /// more commands arrive (see [Linger]).
 final class CommandBatcher {
-  private static final int ENTRY_COMMANDS = 2048;
+  private static final int MAX_ENTRY_COMMANDS = 2048;
 
   /// The size limit for a batch. A single larger command gets an entry to itself.
   private static final long ENTRY_BYTES = 2 * ByteUnits.MIB;
@@ -38,13 +38,13 @@ final class CommandBatcher {
   /// Two, so that one entry can be synced while the previous entry is executed.
   private static final int ENTRIES_IN_FLIGHT = 2;
 
-  private static final int WAITING_COMMANDS = 65_536;
-  private static final long WAITING_BYTES = 64 * ByteUnits.MIB;
+  private static final int MAX_WAITING_COMMANDS = 65_536;
+  private static final long MAX_WAITING_BYTES = 64 * ByteUnits.MIB;
 
   static {
     Check.that(ENTRY_BYTES <= RaftSettings.ENTRY_MAX_BYTES, "a full entry fits the log");
-    Check.that(RaftSettings.ENTRY_MAX_BYTES <= WAITING_BYTES, "the largest command can wait");
-    Check.that(CommandId.WINDOW < WAITING_COMMANDS, "one session leaves room for others");
+    Check.that(RaftSettings.ENTRY_MAX_BYTES <= MAX_WAITING_BYTES, "the largest command can wait");
+    Check.that(CommandId.WINDOW < MAX_WAITING_COMMANDS, "one session leaves room for others");
     Check.that(RaftSettings.ENTRY_MAX_BYTES <= CallCodec.CALL_BYTES, "any command fits a call");
   }
 
@@ -92,15 +92,15 @@ final class CommandBatcher {
   }
 
   /// Sets the storage format in which later entries are written.
-  void writeIn(int next) {
+  void setFormat(int next) {
     format = next;
   }
 
   /// Submits a command, and returns its result once it is durable in the log and has been executed.
   ///
-  /// @param atMost the maximum time to wait
+  /// @param timeout the maximum time to wait
   /// @param term the term in which the command must be appended; see [PendingEntry#term]
-  Object execute(CommandId id, CatalogCommand<?> command, Duration atMost, long term) {
+  Object execute(CommandId id, CatalogCommand<?> command, Duration timeout, long term) {
     requireInForce(command);
     byte[] encoded = EntryCodec.encode(id, command);
     if (encoded.length > RaftSettings.ENTRY_MAX_BYTES) {
@@ -111,7 +111,8 @@ final class CommandBatcher {
     }
     PendingCommand pending = new PendingCommand(id, command, encoded, term);
     synchronized (lock) {
-      if (waiting.size() >= WAITING_COMMANDS || waitingBytes + encoded.length > WAITING_BYTES) {
+      if (waiting.size() >= MAX_WAITING_COMMANDS
+          || waitingBytes + encoded.length > MAX_WAITING_BYTES) {
         throw new MillraceException(
             ErrorCode.BUSY,
             "catalog: " + waiting.size() + " commands are waiting: try again later");
@@ -121,7 +122,7 @@ final class CommandBatcher {
     }
     send();
     try {
-      return pending.await(atMost);
+      return pending.await(timeout);
     } catch (MillraceException e) {
       withdraw(pending, e);
       throw e;
@@ -175,25 +176,25 @@ final class CommandBatcher {
   }
 
   private void send() {
-    for (PendingEntry entry = take(); entry != null; entry = take()) {
+    for (PendingEntry entry = takeNextEntry(); entry != null; entry = takeNextEntry()) {
       log.append(entry);
     }
   }
 
-  private @Nullable PendingEntry take() {
+  private @Nullable PendingEntry takeNextEntry() {
     synchronized (lock) {
       if (waiting.isEmpty()
           || syncing != null
           || entriesInFlight >= ENTRIES_IN_FLIGHT
-          || lingers()) {
+          || delayIfNeeded()) {
         return null;
       }
-      List<PendingCommand> commands = new ArrayList<>(Math.min(waiting.size(), ENTRY_COMMANDS));
+      List<PendingCommand> commands = new ArrayList<>(Math.min(waiting.size(), MAX_ENTRY_COMMANDS));
       long bytes = 0;
       long term = waiting.element().term();
       while (!waiting.isEmpty()
           && waiting.element().term() == term
-          && commands.size() < ENTRY_COMMANDS
+          && commands.size() < MAX_ENTRY_COMMANDS
           && (commands.isEmpty() || bytes + waiting.element().sizeBytes() <= ENTRY_BYTES)) {
         PendingCommand next = waiting.remove();
         bytes += next.sizeBytes();
@@ -211,8 +212,8 @@ final class CommandBatcher {
   }
 
   @GuardedBy("lock")
-  private boolean lingers() {
-    boolean held = linger.holds(waiting.size(), Clock.system().nanoTime());
+  private boolean delayIfNeeded() {
+    boolean held = linger.shouldWait(waiting.size(), Clock.system().nanoTime());
     if (held && timer == null) {
       Duration time = Duration.ofNanos(linger.atMostNanos());
       timer = Thread.ofVirtual().name("catalog-linger").start(() -> endLinger(time));

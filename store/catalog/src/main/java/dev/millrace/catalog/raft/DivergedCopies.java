@@ -29,7 +29,7 @@ final class DivergedCopies {
   private final Map<Path, DivergedCopy> copies = new ConcurrentHashMap<>();
 
   private final Set<DivergedCopy> recovered = new HashSet<>();
-  private final Wakeup found = new Wakeup();
+  private final Wakeup rescanned = new Wakeup();
   private long lastTryNanos = clock.nanoTime();
   private long backOffNanos;
 
@@ -39,11 +39,11 @@ final class DivergedCopies {
 
   /// Rescans the catalog's folder for new copies, and forgets those that were deleted.
   void rescan() {
-    List<Path> folders = DivergedCopy.in(config.folder());
+    List<Path> folders = DivergedCopy.listFolders(config.folder());
     copies.keySet().retainAll(folders);
     folders.forEach(
         folder -> copies.computeIfAbsent(folder, _ -> new DivergedCopy(folder, config.self())));
-    found.signal();
+    rescanned.signal();
   }
 
   boolean isEmpty() {
@@ -56,15 +56,15 @@ final class DivergedCopies {
 
   /// Stores the lost files that haven't been recovered yet, backing off after failures.
   ///
-  /// @param present supplies this master's current catalog, once it has everything that the cluster
-  ///   has committed
-  void recover(Supplier<RaftCatalog> present, BiConsumer<StoredVersion, BucketName> store) {
+  /// @param currentCatalog supplies this master's current catalog, once it has everything that the
+  ///   cluster has committed
+  void recover(Supplier<RaftCatalog> currentCatalog, BiConsumer<StoredVersion, BucketName> store) {
     recovered.retainAll(copies.values());
     if (recovered.containsAll(copies.values())) {
       backOffNanos = 0;
-      DutyRun.idleUntil(found);
+      DutyRun.idleUntil(rescanned);
     } else if (clock.nanoTime() - lastTryNanos >= backOffNanos) {
-      RaftCatalog catalog = present.get();
+      RaftCatalog catalog = currentCatalog.get();
       for (DivergedCopy copy : copies.values()) {
         if (!recovered.contains(copy) && copy.recover(catalog, store)) {
           recovered.add(copy);

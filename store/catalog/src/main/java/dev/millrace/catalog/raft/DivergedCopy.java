@@ -53,7 +53,7 @@ final class DivergedCopy {
   }
 
   /// Lists the diverged copies in a catalog's folder.
-  static List<Path> in(Path catalog) {
+  static List<Path> listFolders(Path catalog) {
     try {
       return CatalogFiles.list(catalog).stream()
           .filter(path -> String.valueOf(path.getFileName()).matches(PREFIX + "\\d{1,19}"))
@@ -73,14 +73,14 @@ final class DivergedCopy {
 
   /// Stores the lost versions that haven't been recovered yet.
   ///
-  /// @param present the current catalog, with everything that the cluster has committed
+  /// @param currentCatalog the current catalog, with everything that the cluster has committed
   /// @return true if nothing is left to retry
-  boolean recover(RaftCatalog present, BiConsumer<StoredVersion, BucketName> store) {
-    String clear =
+  boolean recover(RaftCatalog currentCatalog, BiConsumer<StoredVersion, BucketName> store) {
+    String cleanupAdvice =
         "redo any other changes from that period, such as deletions and revocations; then delete %s on that master to clear this problem"
             .formatted(folder);
     try (RocksTables tables = open()) {
-      List<ObjectRef> lost = lost(tables, present);
+      List<ObjectRef> lost = lost(tables, currentCatalog);
       List<String> failures =
           storeAgain(lost, ref -> store.accept(LostVersions.read(tables, ref), bucket));
       int stored = lost.size() - failures.size();
@@ -95,13 +95,14 @@ final class DivergedCopy {
                   : "start all storage nodes, and this master tries again (%s); the file 'lost' in the folder names all; "
                       .formatted(failures.getFirst()))
               + (stored > 0 ? copy : "")
-              + clear;
+              + cleanupAdvice;
       LOG.warn("event=lost-files-recovered bucket={} files={} of={}", bucket, stored, lost.size());
       return failures.isEmpty();
     } catch (IOException | MillraceException e) {
       progress = "its files are not recovered yet (" + e.getMessage() + ")";
       remedy =
-          "this master tries again; if that can't help, store the newest files again, and " + clear;
+          "this master tries again; if that can't help, store the newest files again, and "
+              + cleanupAdvice;
       return false;
     }
   }
@@ -130,8 +131,8 @@ final class DivergedCopy {
 
   /// Returns the lost versions. The list is fixed on first use, so that later deletions in the
   /// cluster don't make older versions appear lost.
-  private List<ObjectRef> lost(RocksTables tables, RaftCatalog present) throws IOException {
-    List<ObjectRef> lost = present.read(view -> LostVersions.of(tables, view));
+  private List<ObjectRef> lost(RocksTables tables, RaftCatalog currentCatalog) throws IOException {
+    List<ObjectRef> lost = currentCatalog.read(view -> LostVersions.of(tables, view));
     Path list = folder.resolve("lost");
     if (!Files.exists(list)) {
       String lines = lost.stream().map(DivergedCopy::line).collect(Collectors.joining("\n"));

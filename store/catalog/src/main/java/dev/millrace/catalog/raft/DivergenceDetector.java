@@ -44,12 +44,12 @@ final class DivergenceDetector {
     return List.copyOf(diverged);
   }
 
-  boolean has(MasterId master) {
+  boolean isDiverged(MasterId master) {
     return diverged.contains(master);
   }
 
   /// Records that a master's log contradicts the commit history.
-  void found(MasterId master) {
+  void markDiverged(MasterId master) {
     if (diverged.add(master)) {
       LOG.error(
           "event=master-diverged other={} reason=\"{}\"",
@@ -82,7 +82,7 @@ final class DivergenceDetector {
               MasterCalls.COMMITTED,
               new VoterIdentity(voter.lineage(), voter.group(), other));
       if (theirs.stream().anyMatch(history::contradicts)) {
-        found(other);
+        markDiverged(other);
       }
       return Optional.of(theirs.isEmpty() ? 0 : theirs.getLast().term());
     } catch (MillraceException e) {
@@ -96,7 +96,7 @@ final class DivergenceDetector {
   /// Forgets the diverged masters that have been removed or have set their copies aside.
   ///
   /// @return the remaining diverged masters that respond
-  List<NodeId> remaining() {
+  List<NodeId> pruneAndListResponding() {
     diverged.removeIf(master -> !masterPeers.hasRole(master.node()));
     return masters().stream()
         .filter(master -> {
@@ -105,7 +105,7 @@ final class DivergenceDetector {
               .isPresent()) {
             diverged.remove(master);
           }
-          return now.isPresent() && has(master);
+          return now.isPresent() && isDiverged(master);
         })
         .map(MasterId::node)
         .toList();

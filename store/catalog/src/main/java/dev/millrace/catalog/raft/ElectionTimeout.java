@@ -12,7 +12,7 @@ import java.time.Duration;
 final class ElectionTimeout {
   /// The number of leaderless terms allowed before the timeout grows. A few are normal, because
   /// votes can be split.
-  private static final int FREE_TERMS = 2;
+  private static final int TERMS_BEFORE_BACK_OFF = 2;
 
   private static final int MAX_DOUBLINGS = 3;
 
@@ -21,21 +21,21 @@ final class ElectionTimeout {
 
   /// The last term whose leader was known.
   @GuardedBy("this")
-  private long ledTerm;
+  private long lastTermWithLeader;
 
   ElectionTimeout(Duration configured, Clock clock, long term) {
     this.configured = configured;
     this.clock = clock;
-    this.ledTerm = term;
+    this.lastTermWithLeader = term;
   }
 
   /// Returns the timeout for a term. A new term begins only after a quorum has responded to a
   /// pre-vote, so the timeout doesn't grow while the other masters are down.
-  synchronized Duration in(long term, boolean hasLeader) {
+  synchronized Duration forTerm(long term, boolean hasLeader) {
     if (hasLeader) {
-      ledTerm = term;
+      lastTermWithLeader = term;
     }
-    int doublings = Math.clamp(term - ledTerm - FREE_TERMS, 0, MAX_DOUBLINGS);
+    int doublings = Math.clamp(term - lastTermWithLeader - TERMS_BEFORE_BACK_OFF, 0, MAX_DOUBLINGS);
     return clock.stretch(configured).multipliedBy(1L << doublings);
   }
 }

@@ -38,7 +38,7 @@ final class FolderLayout {
   }
 
   /// Returns the folder in which Ratis keeps its log segments, its vote and the list of voters.
-  Path current(FolderIdentity identity) {
+  Path currentLogFolder(FolderIdentity identity) {
     UUID group = new UUID(identity.group().high(), identity.group().low());
     return raft().resolve(group.toString()).resolve("current");
   }
@@ -83,11 +83,11 @@ final class FolderLayout {
   /// been acknowledged, because a node that forgets its vote could vote twice.
   private boolean hasVoted(FolderIdentity identity) {
     return config.voters() == CatalogConfig.Voters.RECORDED
-        && Files.exists(current(identity).resolve("raft-meta"));
+        && Files.exists(currentLogFolder(identity).resolve("raft-meta"));
   }
 
   /// Marks the folder as ready. Call it once Ratis has created its log.
-  void ready(Prepared prepared) {
+  void markReady(Prepared prepared) {
     if (prepared.identity().state() != FolderIdentity.State.READY) {
       prepared.identity().inState(FolderIdentity.State.READY).write(config.folder());
     }
@@ -128,7 +128,7 @@ final class FolderLayout {
   }
 
   private LogExaminer.Finding examine(FolderIdentity identity) {
-    Path current = current(identity);
+    Path current = currentLogFolder(identity);
     if (!Files.isDirectory(current)) {
       throw missing(current);
     }
@@ -168,7 +168,7 @@ final class FolderLayout {
         tables = checkpoints.replace(older, database());
       }
     }
-    boolean fits = false;
+    boolean consistent = false;
     try {
       if (log.isPresent()) {
         checkAgainst(log.get(), tables.applied(), checkpoint.map(CheckpointFolder.Found::at));
@@ -178,10 +178,10 @@ final class FolderLayout {
           checkpoints.take(tables);
         }
       }
-      fits = true;
+      consistent = true;
       return tables;
     } finally {
-      if (!fits) {
+      if (!consistent) {
         tables.close();
       }
     }

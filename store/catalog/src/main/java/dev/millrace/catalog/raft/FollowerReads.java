@@ -29,10 +29,10 @@ final class FollowerReads {
 
   private final VoterMembership membership;
   private final MasterPeers masterPeers;
-  private final CoalescedRequest<ReadPoint> points = new CoalescedRequest<>(this::askPoint);
+  private final CoalescedRequest<ReadPoint> points = new CoalescedRequest<>(this::requestReadPoint);
   private final CoalescedRequest<ReadPoint> quickPoints =
-      new CoalescedRequest<>(this::askPointWithState);
-  private volatile long restUntilNanos = Clock.system().nanoTime();
+      new CoalescedRequest<>(this::requestReadPointWithState);
+  private volatile long backOffUntilNanos = Clock.system().nanoTime();
 
   FollowerReads(VoterMembership membership, MasterPeers masterPeers) {
     this.membership = membership;
@@ -49,7 +49,7 @@ final class FollowerReads {
   /// Serves a query from this master's replica if that can be done quickly, and otherwise returns
   /// empty. Implements [dev.millrace.net.CatalogMaster#queryAsFollower].
   <R> Optional<R> queryQuickly(CatalogQuery<R> query, ReadBarrier barrier) {
-    if (Clock.system().nanoTime() - restUntilNanos < 0) {
+    if (Clock.system().nanoTime() - backOffUntilNanos < 0) {
       return Optional.empty();
     }
     try {
@@ -63,7 +63,7 @@ final class FollowerReads {
       if (e.code() == ErrorCode.CORRUPT_CATALOG) {
         membership.retire(String.valueOf(e.getMessage()));
       }
-      restUntilNanos = Clock.system().nanoTime() + BACK_OFF.toNanos();
+      backOffUntilNanos = Clock.system().nanoTime() + BACK_OFF.toNanos();
       return Optional.empty();
     }
   }
@@ -77,7 +77,7 @@ final class FollowerReads {
     return point.index();
   }
 
-  private ReadPoint askPoint() {
+  private ReadPoint requestReadPoint() {
     Replica replica = membership.replica().orElseThrow(MasterPeers::notLeader);
     NodeId leader = replica.leader().orElseThrow(MasterPeers::notLeader);
     return new ReadPoint(replica, masterPeers.ask(leader, MasterCalls.READ_INDEX, replica.voter()));
@@ -86,7 +86,7 @@ final class FollowerReads {
   /// Requests the read index, and sends this master's Raft state with the request. The state is
   /// read after the queries arrived, so the leader can count it towards the quorum that confirms
   /// its leadership.
-  private ReadPoint askPointWithState() {
+  private ReadPoint requestReadPointWithState() {
     Replica replica = membership.replica().orElseThrow(MasterPeers::notLeader);
     NodeId leader = replica.leader().orElseThrow(MasterPeers::notLeader);
     State state = membership.state();

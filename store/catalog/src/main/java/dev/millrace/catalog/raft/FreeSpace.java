@@ -57,7 +57,7 @@ final class FreeSpace {
   private final LongSupplier unflushedBytes;
   private volatile boolean released;
   private final AtomicLong freeBytes = new AtomicLong(Long.MAX_VALUE);
-  private final AtomicLong untilMeasured = new AtomicLong();
+  private final AtomicLong bytesUntilNextMeasurement = new AtomicLong();
 
   /// @param reserveBytes the space to keep free, or [CatalogConfig#DEFAULT_FREE_RESERVE]
   /// @param unflushedBytes supplies the amount of table data that is only in memory and has yet to
@@ -98,7 +98,7 @@ final class FreeSpace {
     } catch (IOException e) {
       throw CatalogFiles.failure(folder, e);
     }
-    untilMeasured.set(Math.max(ByteUnits.MIB, reserveBytes / 8));
+    bytesUntilNextMeasurement.set(Math.max(ByteUnits.MIB, reserveBytes / 8));
   }
 
   /// Releases the reserve file if there is too little free space to open the catalog.
@@ -120,14 +120,14 @@ final class FreeSpace {
 
   /// Allocates the reserve file again, using only space that ordinary commands don't need.
   void restoreReserve() {
-    take(freeBytes.get() - reserveBytes);
+    allocateReserve(freeBytes.get() - reserveBytes);
   }
 
   /// Allocates the reserve file at shutdown from the remaining space, leaving a little for the
   /// volumes, which close later.
   void takeReserve() {
     measure();
-    take(freeBytes.get() - VOLUMES_BYTES);
+    allocateReserve(freeBytes.get() - VOLUMES_BYTES);
   }
 
   /// Whether any of the reserve has been released since startup.
@@ -135,9 +135,9 @@ final class FreeSpace {
     return released;
   }
 
-  private void take(long mostBytes) {
+  private void allocateReserve(long mostBytes) {
     try {
-      reserve.take(mostBytes);
+      reserve.grow(mostBytes);
     } catch (IOException e) {
       // Another program took the space, or the disk is unwritable, so the reserve stays smaller.
       LOG.debug("event=catalog-reserve-short reason=\"{}\"", e.toString());
@@ -153,7 +153,7 @@ final class FreeSpace {
 
   /// Whether space is running short while the tables hold a lot of unflushed data. Flushing now
   /// avoids having to flush later, when deletes need the space.
-  boolean shortage() {
+  boolean shouldFlushEarly() {
     return freeBytes.get() < reserveBytes && unflushedBytes.getAsLong() > SHORTAGE_UNFLUSHED_BYTES;
   }
 
@@ -186,13 +186,13 @@ final class FreeSpace {
   void admitCheckpoint(long bytes) {
     measure();
     if (!enoughForCheckpoint(bytes)) {
-      throw full(neededForCheckpoint(bytes));
+      throw diskFullError(neededForCheckpoint(bytes));
     }
   }
 
   /// Counts bytes written to the log, and measures the free space again after enough of them.
   void wrote(long bytes) {
-    if (untilMeasured.addAndGet(-bytes) < 0) {
+    if (bytesUntilNextMeasurement.addAndGet(-bytes) < 0) {
       measure();
     }
   }
@@ -205,19 +205,19 @@ final class FreeSpace {
     if (freeBytes.get() >= reserveBytes) {
       return;
     }
-    boolean freeing = freeing(command);
-    long needed = freeing ? neededToFree() + keptFrom(command) : reserveBytes;
+    boolean mayUseReserve = freeing(command);
+    long needed = mayUseReserve ? neededToFree() + bytesToLeaveForDeletes(command) : reserveBytes;
     if (freeBytes.get() < needed) {
       // Measure again, so that recently freed space can be used at once.
       measure();
     }
-    if (freeing && freeBytes.get() < needed) {
+    if (mayUseReserve && freeBytes.get() < needed) {
       // Release a little extra, because file systems allocate whole blocks and other programs write
       // too.
       release(needed - freeBytes.get() + ByteUnits.MIB);
     }
-    if (freeBytes.get() < needed && !(freeing && rootHas(needed))) {
-      throw full(needed);
+    if (freeBytes.get() < needed && !(mayUseReserve && rootHas(needed))) {
+      throw diskFullError(needed);
     }
   }
 
@@ -232,7 +232,7 @@ final class FreeSpace {
     }
   }
 
-  private MillraceException full(long neededBytes) {
+  private MillraceException diskFullError(long neededBytes) {
     return new MillraceException(
         ErrorCode.DISK_FULL,
         "catalog %s: the disk is full: %s free, and %s are reserved for the catalog: free space on this disk"
@@ -241,7 +241,7 @@ final class FreeSpace {
 
   /// Returns the space that a command that writes records must leave for deletes. Otherwise, the
   /// audit log could use up the reserve, and nobody could free space any more.
-  private long keptFrom(CatalogCommand<?> command) {
+  private long bytesToLeaveForDeletes(CatalogCommand<?> command) {
     return command instanceof CatalogCommand.ChangeRecords(List<RecordChange> changes)
             && changes.stream().anyMatch(change -> change.value().isPresent())
         ? reserve.wantedBytes() / 4

@@ -30,7 +30,7 @@ final class GrpcRaftTransport implements RaftTransport {
 
   /// If a joining master is unresponsive for this long, it isn't added as a voter, and must ask
   /// again.
-  private static final Duration JOINER_SILENCE = Duration.ofSeconds(10);
+  private static final Duration JOINER_TIMEOUT = Duration.ofSeconds(10);
 
   /// A joining master becomes a voter once it is fewer than this many entries behind. Commands may
   /// have to wait for it to receive those entries.
@@ -122,13 +122,13 @@ final class GrpcRaftTransport implements RaftTransport {
   public RaftServer.Builder server(RaftProperties properties, FolderLayout.Prepared folder)
       throws IOException {
     if (!folder.logIsThere()) {
-      files.markBirth();
+      files.markAsOriginal();
     }
     if (beginsAlone(folder.identity())) {
       RaftSettings.electAtOnce(properties);
     }
-    elections(properties);
-    transfers(properties);
+    configureElections(properties);
+    configureReplication(properties);
     RaftConfigKeys.Rpc.setType(properties, new BoundedGrpcType());
     GrpcConfigKeys.Server.setHost(properties, replication.bindHost());
     GrpcConfigKeys.Server.setPort(properties, self.raft().port());
@@ -151,7 +151,7 @@ final class GrpcRaftTransport implements RaftTransport {
     return RaftServer.newBuilder().setProperties(properties).setParameters(parameters);
   }
 
-  private void elections(RaftProperties properties) {
+  private void configureElections(RaftProperties properties) {
     RaftServerConfigKeys.Rpc.setTimeoutMin(properties, time(replication.electionTimeout()));
     RaftServerConfigKeys.Rpc.setTimeoutMax(
         properties, time(replication.electionTimeout().multipliedBy(2)));
@@ -161,10 +161,10 @@ final class GrpcRaftTransport implements RaftTransport {
     RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(
         properties, RaftSettings.PAUSE_MAX);
     RaftServerConfigKeys.setStagingCatchupGap(properties, JOINER_GAP_ENTRIES);
-    RaftServerConfigKeys.setStagingTimeout(properties, time(JOINER_SILENCE));
+    RaftServerConfigKeys.setStagingTimeout(properties, time(JOINER_TIMEOUT));
   }
 
-  private static void transfers(RaftProperties properties) {
+  private static void configureReplication(RaftProperties properties) {
     // Purge even entries that a follower lacks, or one dead master would fill the others' disks.
     RaftServerConfigKeys.Log.setPurgeUptoSnapshotIndex(properties, true);
     RaftServerConfigKeys.Log.Appender.setRetryPolicy(properties, APPEND_RETRIES);

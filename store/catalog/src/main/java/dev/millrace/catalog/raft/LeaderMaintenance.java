@@ -14,11 +14,11 @@ final class LeaderMaintenance {
   /// If a lagging follower makes no progress for this many steps, the leader appends a no-op entry,
   /// because Ratis doesn't catch up a follower while the group is idle (RATIS-2523). The wait
   /// doubles each time.
-  private static final int STEPS_BEFORE_TOUCH = 4;
+  private static final int STEPS_BEFORE_NO_OP = 4;
 
   /// After this many steps without progress, the leader checks its own log for damage. Ratis
   /// doesn't report it when it can't read a closed segment.
-  private static final int STEPS_BEFORE_PROBE = 12;
+  private static final int STEPS_BEFORE_LOG_CHECK = 12;
 
   /// A voter that lacks the master role is removed only after this many steps, because the cluster
   /// map may be from an earlier term.
@@ -29,7 +29,7 @@ final class LeaderMaintenance {
     final long matchIndex;
     int steps;
     int stepsAnswering;
-    boolean probed;
+    boolean logChecked;
 
     Stall(long matchIndex) {
       this.matchIndex = matchIndex;
@@ -95,23 +95,24 @@ final class LeaderMaintenance {
     stall.stepsAnswering = follower.responds() ? stall.stepsAnswering + 1 : 0;
     // An appender that can't read the log sends no heartbeats either, so its follower looks
     // unresponsive. Ask the follower directly.
-    if (!stall.probed
-        && stall.steps % STEPS_BEFORE_PROBE == 0
+    if (!stall.logChecked
+        && stall.steps % STEPS_BEFORE_LOG_CHECK == 0
         && masterPeers.state(follower.id().node()).join().isPresent()) {
       voters.checkLogAfter(stall.matchIndex);
-      stall.probed = true;
+      stall.logChecked = true;
     }
-    if (stall.stepsAnswering >= STEPS_BEFORE_TOUCH && Integer.bitCount(stall.stepsAnswering) == 1) {
+    if (stall.stepsAnswering >= STEPS_BEFORE_NO_OP && Integer.bitCount(stall.stepsAnswering) == 1) {
       term.touch("lagging follower");
     }
   }
 
   private void removeFormerVoters() {
-    boolean ownMap = masterPeers.map().leader().equals(Optional.of(replica.self().id().node()));
+    boolean mapIsFromThisLeader =
+        masterPeers.map().leader().equals(Optional.of(replica.self().id().node()));
     Optional<NodeId> former =
         replica.voterSet().current().stream()
             .map(voter -> voter.id().node())
-            .filter(node -> ownMap && !masterPeers.hasRole(node))
+            .filter(node -> mapIsFromThisLeader && !masterPeers.hasRole(node))
             .findFirst();
     stepsWithoutRole = former.isPresent() ? stepsWithoutRole + 1 : 0;
     if (stepsWithoutRole > STEPS_WITHOUT_ROLE) {

@@ -38,9 +38,9 @@ import java.util.stream.Collectors;
 final class LeaderTerm implements LeadershipTerm, CatalogMaster {
   /// How long a query waits for the voters that were fastest last time, before it asks all the
   /// others.
-  private static final Duration HEDGE = Duration.ofMillis(50);
+  private static final Duration HEDGE_DELAY = Duration.ofMillis(50);
 
-  private final QuorumPolls<MasterId> polls = new QuorumPolls<>(HEDGE);
+  private final QuorumPolls<MasterId> polls = new QuorumPolls<>(HEDGE_DELAY);
   private final CoalescedRequest<Long> readIndexes = new CoalescedRequest<>(this::confirmedIndex);
   private final Replica replica;
   private final long number;
@@ -85,7 +85,7 @@ final class LeaderTerm implements LeadershipTerm, CatalogMaster {
   }
 
   /// @throws MillraceException NOT_LEADER
-  void requireLasting() {
+  void requireStillLeader() {
     if (!isCurrent()) {
       close();
       throw MasterPeers.notLeader();
@@ -118,15 +118,15 @@ final class LeaderTerm implements LeadershipTerm, CatalogMaster {
 
   @Override
   public <R> R execute(CommandId id, CatalogCommand<R> command, Duration atMost) {
-    requireLasting();
+    requireStillLeader();
     try {
       return replica.catalog().execute(id, command, atMost, number);
     } catch (MillraceException e) {
-      boolean onlyHere =
+      boolean anotherMasterMaySucceed =
           e.code() == ErrorCode.DISK_FULL
               ? othersHaveRoom()
               : e.code().kind() == ErrorCode.Kind.CORRUPT;
-      throw onlyHere ? MasterPeers.notLeader() : e;
+      throw anotherMasterMaySucceed ? MasterPeers.notLeader() : e;
     }
   }
 
@@ -163,16 +163,16 @@ final class LeaderTerm implements LeadershipTerm, CatalogMaster {
     long index = replica.commitIndex();
     boolean confirmed =
         replica.voterSet().isMajority(Set.copyOf(List.of(replica.self().id(), voter)));
-    requireLasting();
-    return announced(voter, confirmed ? index : readIndex());
+    requireStillLeader();
+    return announceCommit(voter, confirmed ? index : readIndex());
   }
 
   /// Returns the read index for a follower, which will wait until it has applied that entry.
   long readIndex(MasterId follower) {
-    return announced(follower, readIndex());
+    return announceCommit(follower, readIndex());
   }
 
-  private long announced(MasterId follower, long index) {
+  private long announceCommit(MasterId follower, long index) {
     replica.appenders().announceCommit(follower.node(), index);
     return index;
   }
@@ -194,9 +194,9 @@ final class LeaderTerm implements LeadershipTerm, CatalogMaster {
   /// @throws MillraceException NOT_LEADER if the term has ended, or UNAVAILABLE if no quorum
   ///   confirms it
   void confirmBy(VoterSet voters, Predicate<MasterId> counted) {
-    requireLasting();
+    requireStillLeader();
     Set<MasterId> agreeing = poll(voters, counted, this::follows);
-    requireLasting();
+    requireStillLeader();
     if (!voters.isMajority(agreeing)) {
       throw MasterPeers.unavailable(
           "no quorum of masters has confirmed the leader (missing: "

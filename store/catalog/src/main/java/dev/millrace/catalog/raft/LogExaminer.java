@@ -36,8 +36,8 @@ import org.slf4j.LoggerFactory;
 /// may be readable without being on disk.
 final class LogExaminer {
   private static final Logger LOG = LoggerFactory.getLogger(LogExaminer.class);
-  private static final Pattern CLOSED = Pattern.compile("log_(\\d{1,19})-(\\d{1,19})");
-  private static final Pattern OPEN = Pattern.compile("log_inprogress_(\\d{1,19})");
+  private static final Pattern CLOSED_SEGMENT = Pattern.compile("log_(\\d{1,19})-(\\d{1,19})");
+  private static final Pattern OPEN_SEGMENT = Pattern.compile("log_inprogress_(\\d{1,19})");
 
   private final Path folder;
   private long firstIndex = -1;
@@ -104,8 +104,8 @@ final class LogExaminer {
     List<Segment> segments = new ArrayList<>();
     for (Path path : CatalogFiles.list(folder)) {
       String name = path.getFileName().toString();
-      Matcher closed = CLOSED.matcher(name);
-      Matcher open = OPEN.matcher(name);
+      Matcher closed = CLOSED_SEGMENT.matcher(name);
+      Matcher open = OPEN_SEGMENT.matcher(name);
       if (closed.matches()) {
         segments.add(
             new Segment(
@@ -130,7 +130,7 @@ final class LogExaminer {
     }
     int offset = file.headerLength();
     long next = segment.start();
-    int lastCommands = -1;
+    int lastCommandOffset = -1;
     while (offset < file.length()) {
       SegmentFile.Entry entry = file.entryAt(offset);
       if (entry == null) {
@@ -139,16 +139,16 @@ final class LogExaminer {
       if (entry.index() != next || entry.term() < lastTerm) {
         throw corrupt(segment.path(), offset, next, "another entry stands there");
       }
-      note(entry);
-      lastCommands = entry.hasCommands() ? offset : lastCommands;
+      recordEntry(entry);
+      lastCommandOffset = entry.hasCommands() ? offset : lastCommandOffset;
       next++;
       offset = entry.end();
     }
-    if (lastCommands >= 0) {
+    if (lastCommandOffset >= 0) {
       // Check that this release can read the entries. The data format never decreases, so it is
       // enough to check the last entry.
       EntryCodec.requireKnown(
-          file.content(lastCommands).getStateMachineLogEntry().getLogData().toByteArray());
+          file.content(lastCommandOffset).getStateMachineLogEntry().getLogData().toByteArray());
     }
     if (segment.open()) {
       finishOpen(file, offset, next);
@@ -157,7 +157,7 @@ final class LogExaminer {
     }
   }
 
-  private void note(SegmentFile.Entry entry) {
+  private void recordEntry(SegmentFile.Entry entry) {
     if (firstIndex < 0) {
       firstIndex = entry.index();
     }

@@ -54,7 +54,7 @@ final class MasterFolder {
   }
 
   VoteFiles votes(FolderIdentity identity) {
-    return new VoteFiles(layout.raft(), layout.current(identity));
+    return new VoteFiles(layout.raft(), layout.currentLogFolder(identity));
   }
 
   CommitHistory history() {
@@ -64,23 +64,23 @@ final class MasterFolder {
   /// Makes this node the only voter of a new Raft group, whose initial state is everything in the
   /// folder.
   void found(Lineage lineage) {
-    FolderIdentity was = identity(folder);
-    if (was.state() != FolderIdentity.State.FOUNDING) {
-      if (was.inCluster()) {
-        reconcile(was);
+    FolderIdentity previous = identity(folder);
+    if (previous.state() != FolderIdentity.State.FOUNDING) {
+      if (previous.inCluster()) {
+        reconcile(previous);
       }
       // Check for damage before changing anything.
       try (RocksTables tables = layout.prepare().tables()) {
-        if (was.inCluster() && tables.applied().index() < 0) {
+        if (previous.inCluster() && tables.applied().index() < 0) {
           throw holdsNothing(folder);
         }
       }
     }
     FolderIdentity founding =
         new FolderIdentity(
-            was.cluster(),
+            previous.cluster(),
             lineage.log(),
-            was.node(),
+            previous.node(),
             FolderIdentity.State.FOUNDING,
             lineage.life(),
             FIRST_INCARNATION);
@@ -148,7 +148,7 @@ final class MasterFolder {
   /// Reconciles Ratis' vote and voter files with the copies that Millrace keeps of them, and
   /// deletes the leftovers of failed checkpoint transfers.
   void reconcile(FolderIdentity identity) {
-    if (Files.isDirectory(layout.current(identity))) {
+    if (Files.isDirectory(layout.currentLogFolder(identity))) {
       votes(identity).reconcile(identity.voter().master());
     }
     try {
@@ -165,10 +165,10 @@ final class MasterFolder {
   ///   must be kept as a [DivergedCopy] instead
   void beginAs(ClusterId cluster, VoterIdentity voter, boolean diverged) {
     Path unfinished = folder.resolve(DivergedCopy.PREFIX + "unfinished");
-    boolean kept = diverged || Files.exists(unfinished);
-    Path aside = kept ? unfinished : folder.resolve("set-aside");
+    boolean keepAsDiverged = diverged || Files.exists(unfinished);
+    Path aside = keepAsDiverged ? unfinished : folder.resolve("set-aside");
     try (FolderLock _ = FolderLock.take(folder)) {
-      if (!kept) {
+      if (!keepAsDiverged) {
         CatalogFiles.deleteTree(aside);
       }
       // Move the identity file first: without it, the remaining files can never be used to vote.

@@ -153,7 +153,7 @@ final class PendingEntry {
   ///
   /// @return whether there were any
   boolean fail(ErrorCode code, String message) {
-    long told = commands.stream().filter(command -> command.fail(code, message)).count();
-    return told > 0;
+    long failedCount = commands.stream().filter(command -> command.fail(code, message)).count();
+    return failedCount > 0;
   }
 }

@@ -21,15 +21,15 @@ import java.util.function.Predicate;
 /// @param <V> the type that identifies a voter
 final class QuorumPolls<V> {
   /// Every 256th poll asks all voters at once, to find out which are currently fastest.
-  static final int ALL_EVERY = 256;
+  static final int FULL_POLL_INTERVAL = 256;
 
-  private final Duration hedge;
+  private final Duration hedgeDelay;
   private final AtomicLong count = new AtomicLong();
   private volatile Set<V> lastMajority = Set.of();
 
-  /// @param hedge how long to wait for a response before asking the other voters
-  QuorumPolls(Duration hedge) {
-    this.hedge = hedge;
+  /// @param hedgeDelay how long to wait for a response before asking the other voters
+  QuorumPolls(Duration hedgeDelay) {
+    this.hedgeDelay = hedgeDelay;
   }
 
   /// Returns the voters that agree, stopping as soon as they form a quorum.
@@ -40,24 +40,26 @@ final class QuorumPolls<V> {
       List<V> voters,
       Function<V, CompletableFuture<Boolean>> question,
       Predicate<Set<V>> isMajority) {
-    Set<V> first = count.incrementAndGet() % ALL_EVERY == 0 ? Set.of() : lastMajority;
+    Set<V> first = count.incrementAndGet() % FULL_POLL_INTERVAL == 0 ? Set.of() : lastMajority;
     BlockingQueue<Optional<V>> responses = new LinkedBlockingQueue<>();
-    List<V> spare = new ArrayList<>();
+    List<V> notYetAsked = new ArrayList<>();
     for (V voter : voters) {
       if (first.contains(voter)) {
         ask(voter, question, responses);
       } else {
-        spare.add(voter);
+        notYetAsked.add(voter);
       }
     }
     Set<V> agreeing = new HashSet<>();
     try {
       for (int left = voters.size(); left > 0 && !isMajority.test(agreeing); left--) {
         Optional<V> response =
-            left > spare.size() ? responses.poll(hedge.toNanos(), TimeUnit.NANOSECONDS) : null;
+            left > notYetAsked.size()
+                ? responses.poll(hedgeDelay.toNanos(), TimeUnit.NANOSECONDS)
+                : null;
         if (response == null || response.isEmpty()) {
-          spare.forEach(voter -> ask(voter, question, responses));
-          spare.clear();
+          notYetAsked.forEach(voter -> ask(voter, question, responses));
+          notYetAsked.clear();
         }
         (response == null ? responses.take() : response).ifPresent(agreeing::add);
       }

@@ -65,7 +65,7 @@ public final class RaftCatalog implements Catalog, CatalogMaster, CatalogBackup 
 
     /// @param failed the failed server, if it still has to be closed
     record Down(@Nullable RaftDivision failed, MillraceException why) implements State {
-      boolean forGood() {
+      boolean isPermanent() {
         return why.code().kind() == ErrorCode.Kind.CORRUPT
             || why.code() == ErrorCode.HOME_VERSION
             || why.code() == ErrorCode.BUG;
@@ -102,9 +102,9 @@ public final class RaftCatalog implements Catalog, CatalogMaster, CatalogBackup 
     return open(config, _ -> {});
   }
 
-  /// Opens the catalog, and reports progress to `told` if startup is slow.
-  public static RaftCatalog open(CatalogConfig config, Consumer<String> told) {
-    return open(config, RaftTransport.singleVoter(told));
+  /// Opens the catalog, and reports progress to `progress` if startup is slow.
+  public static RaftCatalog open(CatalogConfig config, Consumer<String> progress) {
+    return open(config, RaftTransport.singleVoter(progress));
   }
 
   static RaftCatalog open(CatalogConfig config, RaftTransport transport) {
@@ -161,7 +161,7 @@ public final class RaftCatalog implements Catalog, CatalogMaster, CatalogBackup 
       }
       if (!(cause instanceof ExecutionException || cause instanceof CompletionException)
           && cause instanceof IOException io
-          && (CatalogFiles.full(io) || io.getCause() == null)) {
+          && (CatalogFiles.isDiskFull(io) || io.getCause() == null)) {
         return CatalogFiles.failure(where, io);
       }
     }
@@ -186,7 +186,7 @@ public final class RaftCatalog implements Catalog, CatalogMaster, CatalogBackup 
   @SuppressWarnings("unchecked") // a command's outcome is of the type it names
   <R> R execute(CommandId id, CatalogCommand<R> command, Duration atMost, long term) {
     try {
-      running();
+      requireRunning();
       space.admit(command);
     } catch (MillraceException e) {
       throw undecided(e);
@@ -206,7 +206,7 @@ public final class RaftCatalog implements Catalog, CatalogMaster, CatalogBackup 
   @Override
   public <R> R query(CatalogQuery<R> query) {
     DutyRun.progressed();
-    RaftDivision division = running().division();
+    RaftDivision division = requireRunning().division();
     return division.tables().read(view -> new Queries(view).execute(query));
   }
 
@@ -216,12 +216,12 @@ public final class RaftCatalog implements Catalog, CatalogMaster, CatalogBackup 
   }
 
   RaftDivision division() {
-    return running().division();
+    return requireRunning().division();
   }
 
   /// Sets the feature format (the version of the stored data) in which later entries are written.
   void writeIn(int format) {
-    batcher.writeIn(format);
+    batcher.setFormat(format);
   }
 
   /// Whether the disk has enough free space for ordinary commands.
@@ -233,7 +233,7 @@ public final class RaftCatalog implements Catalog, CatalogMaster, CatalogBackup 
     return config.voters() == CatalogConfig.Voters.RECORDED;
   }
 
-  private State.Running running() {
+  private State.Running requireRunning() {
     return switch (state) {
       case State.Running running -> running;
       case State.Down down ->
@@ -254,7 +254,7 @@ public final class RaftCatalog implements Catalog, CatalogMaster, CatalogBackup 
         division
             .append(entry)
             .whenComplete((done, failure) -> {
-              if (failure != null && division.machine().release(entry)) {
+              if (failure != null && division.machine().unregisterPending(entry)) {
                 // Log only if a caller was still waiting. One that has its result may have closed
                 // the catalog already.
                 if (failUndecided(entry)) {
@@ -272,7 +272,8 @@ public final class RaftCatalog implements Catalog, CatalogMaster, CatalogBackup 
   }
 
   private void answered(PendingEntry entry) {
-    if (state instanceof State.Running running && running.division().machine().release(entry)) {
+    if (state instanceof State.Running running
+        && running.division().machine().unregisterPending(entry)) {
       space.wrote(entry.sizeBytes());
       executedBytes.addAndGet(entry.sizeBytes());
       batcher.entryEnded(entry);
@@ -303,7 +304,7 @@ public final class RaftCatalog implements Catalog, CatalogMaster, CatalogBackup 
             state instanceof State.Down(RaftDivision failed, MillraceException why)
                 && failed != null;
         if (!urgent && !(state instanceof State.Closed)) {
-          rest();
+          awaitNextHousekeeping();
         }
         if (state instanceof State.Closed) {
           return;
@@ -354,7 +355,7 @@ public final class RaftCatalog implements Catalog, CatalogMaster, CatalogBackup 
     long entries = division.entriesSinceCheckpoint();
     boolean due =
         division.machine().bytesSinceCheckpoint() >= config.checkpointBytes()
-            || space.shortage()
+            || space.shouldFlushEarly()
             || now - lastCheckpointNanos >= config.checkpointInterval().toNanos();
     if (due && space.enoughForCheckpoint(division.machine().bytesSinceCheckpoint())) {
       lastCheckpointNanos = now;
@@ -372,13 +373,13 @@ public final class RaftCatalog implements Catalog, CatalogMaster, CatalogBackup 
     if (failed != null) {
       failed.close();
       for (PendingEntry entry : failed.machine().pendingEntries()) {
-        if (failed.machine().release(entry)) {
+        if (failed.machine().unregisterPending(entry)) {
           failUndecided(entry);
           batcher.entryEnded(entry);
         }
       }
       replace(down, new State.Down(null, down.why()));
-    } else if (!down.forGood() && !inCluster() && space.enoughToStart()) {
+    } else if (!down.isPermanent() && !inCluster() && space.enoughToStart()) {
       State started = start();
       LOG.info("event=catalog-up folder={}", config.folder());
       replace(down, started);
@@ -387,7 +388,7 @@ public final class RaftCatalog implements Catalog, CatalogMaster, CatalogBackup 
 
   /// Waits until the state changes or the housekeeping interval has passed. The caller must hold
   /// the lock.
-  private void rest() throws InterruptedException {
+  private void awaitNextHousekeeping() throws InterruptedException {
     State before = state;
     long leftNanos = TimeUnit.MILLISECONDS.toNanos(HOUSEKEEPING_MILLIS);
     while (state.equals(before) && leftNanos > 0) {
@@ -412,7 +413,7 @@ public final class RaftCatalog implements Catalog, CatalogMaster, CatalogBackup 
 
   @Override
   public Lineage lineage() {
-    return running().division().lineage();
+    return requireRunning().division().lineage();
   }
 
   /// Returns the highest id in use. New ids must sort after it, whatever the clock says.
@@ -427,18 +428,18 @@ public final class RaftCatalog implements Catalog, CatalogMaster, CatalogBackup 
 
   @Override
   public Checkpoint exportCheckpoint(Path folder) {
-    if (running().division().lastApplied() <= 0) {
+    if (requireRunning().division().lastApplied() <= 0) {
       // There is no checkpoint before the first entry.
       execute(new CatalogCommand.Touch(Optional.of("checkpoint")));
     }
-    RaftDivision division = running().division();
+    RaftDivision division = requireRunning().division();
     checkpoint(division);
     return division.export(folder);
   }
 
   @Override
   public Since entriesSince(long index, long limitBytes) {
-    return running().division().entriesSince(index, limitBytes);
+    return requireRunning().division().entriesSince(index, limitBytes);
   }
 
   @Override
@@ -448,7 +449,7 @@ public final class RaftCatalog implements Catalog, CatalogMaster, CatalogBackup 
 
   /// Reads the raw rows, in the same state that [#query] sees. Intended for checks and tools.
   public <R> R read(Function<CatalogView, R> reader) {
-    State.Running running = running();
+    State.Running running = requireRunning();
     // No barrier is needed with a single voter, which alone acknowledges commands, and only after
     // executing them here. With several voters, the caller needs a read barrier first.
     return running.division().tables().read(reader);
@@ -459,7 +460,7 @@ public final class RaftCatalog implements Catalog, CatalogMaster, CatalogBackup 
   ///
   /// @throws MillraceException DISK_FULL, IO_ERROR, UNAVAILABLE
   public void checkpoint() {
-    checkpoint(running().division());
+    checkpoint(requireRunning().division());
   }
 
   private void checkpoint(RaftDivision division) {
@@ -471,7 +472,7 @@ public final class RaftCatalog implements Catalog, CatalogMaster, CatalogBackup 
   ///
   /// @throws MillraceException CORRUPT_CATALOG with the file's name
   public void verify() {
-    running().division().tables().verify();
+    requireRunning().division().tables().verify();
   }
 
   /// Executes the entries that are already in the log, and then stops. Queued commands fail with

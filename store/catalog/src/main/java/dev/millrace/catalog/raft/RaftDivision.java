@@ -51,7 +51,7 @@ import org.slf4j.LoggerFactory;
 final class RaftDivision implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(RaftDivision.class);
 
-  private static final long CHECKPOINT_SECONDS = 600;
+  private static final long CHECKPOINT_TIMEOUT_SECONDS = 600;
 
   private final CheckpointFolder checkpoints;
   private final CatalogStateMachine machine;
@@ -62,8 +62,8 @@ final class RaftDivision implements AutoCloseable {
   private final RaftServer server;
   private final RaftServer.Division division;
   private final RaftClientAsynchronousProtocol submitter;
-  private final AtomicLong lastAnswered = new AtomicLong();
-  private final AtomicLong otherCalls = new AtomicLong(Long.MIN_VALUE);
+  private final AtomicLong lastAnsweredCallId = new AtomicLong();
+  private final AtomicLong adminCallIds = new AtomicLong(Long.MIN_VALUE);
 
   /// Starts a server. If it is known to be the only voter, this waits until it is the leader.
   ///
@@ -84,7 +84,7 @@ final class RaftDivision implements AutoCloseable {
     try {
       RaftDivision division =
           new RaftDivision(config, transport, layout, prepared, onDurable, onResponded, onFailure);
-      layout.ready(prepared);
+      layout.markReady(prepared);
       opened = true;
       return division;
     } finally {
@@ -112,7 +112,7 @@ final class RaftDivision implements AutoCloseable {
             checkpoints,
             onDurable,
             entry -> {
-              lastAnswered.set(entry.callId());
+              lastAnsweredCallId.set(entry.callId());
               onResponded.accept(entry);
             },
             onFailure);
@@ -122,15 +122,15 @@ final class RaftDivision implements AutoCloseable {
     machine.reportTo(transport, config.onApplied());
     RaftPeer self = transport.self(prepared.identity());
     peer = self.getId();
-    boolean alone = transport.beginsAlone(prepared.identity());
-    RaftServer made = null;
+    boolean isSoleVoter = transport.beginsAlone(prepared.identity());
+    RaftServer built = null;
     boolean started = false;
     try {
-      made =
+      built =
           transport
               .server(RaftSettings.properties(layout.raft(), config.checkpointEntries()), prepared)
               .setServerId(peer)
-              .setGroup(RaftGroup.valueOf(group, alone ? List.of(self) : List.of()))
+              .setGroup(RaftGroup.valueOf(group, isSoleVoter ? List.of(self) : List.of()))
               .setThreadGroup(new RatisThreads())
               .setStateMachine(machine)
               .setOption(
@@ -138,12 +138,12 @@ final class RaftDivision implements AutoCloseable {
                       ? RaftStorage.StartupOption.RECOVER
                       : RaftStorage.StartupOption.FORMAT)
               .build();
-      made.start();
-      server = made;
-      division = made.getDivision(group);
+      built.start();
+      server = built;
+      division = built.getDivision(group);
       submitter = division instanceof RaftClientAsynchronousProtocol direct ? direct : server;
       machine.started(division.getInfo()::getCurrentTerm);
-      if (alone) {
+      if (isSoleVoter) {
         awaitLeadership(layout.raft(), new StartWait(transport::showProgress));
       }
       started = true;
@@ -153,20 +153,20 @@ final class RaftDivision implements AutoCloseable {
       throw e;
     } catch (RuntimeException e) {
       // Ratis throws runtime exceptions when the data that it has read fails its assertions.
-      throw refused(layout.raft(), e);
+      throw startupError(layout.raft(), e);
     } finally {
-      if (!started && made != null) {
-        close(made);
+      if (!started && built != null) {
+        close(built);
       }
     }
   }
 
-  private static MillraceException refused(Path raft, RuntimeException why) {
+  private static MillraceException startupError(Path raft, RuntimeException why) {
     Throwable first = why;
     while (first instanceof CompletionException && first.getCause() != null) {
       first = first.getCause();
     }
-    if (CatalogFiles.full(first)) {
+    if (CatalogFiles.isDiskFull(first)) {
       return RaftCatalog.asMillrace(raft, first);
     }
     if (first instanceof ExitUtils.ExitException) {
@@ -192,7 +192,7 @@ final class RaftDivision implements AutoCloseable {
 
   private void awaitLeadership(Path raft, StartWait wait) {
     while (!leadsWithin(StartWait.STEP, raft)) {
-      if (!wait.goesOn(
+      if (!wait.shouldKeepWaiting(
           division.getInfo().getLastAppliedIndex(),
           division.getRaftLog().getLastCommittedIndex())) {
         throw new MillraceException(
@@ -248,14 +248,14 @@ final class RaftDivision implements AutoCloseable {
   ///
   /// @return a future that fails if the entry may not have been appended
   CompletableFuture<Void> append(PendingEntry entry) {
-    machine.expect(entry);
+    machine.registerPending(entry);
     RaftClientRequest request =
         RaftClientRequest.newBuilder()
             .setClientId(client)
             .setServerId(peer)
             .setGroupId(group)
             .setCallId(entry.callId())
-            .setRepliedCallIds(List.of(lastAnswered.get()))
+            .setRepliedCallIds(List.of(lastAnsweredCallId.get()))
             .setMessage(Message.valueOf(UnsafeByteOperations.unsafeWrap(entry.encode())))
             .setType(RaftClientRequest.writeRequestType())
             .build();
@@ -302,8 +302,8 @@ final class RaftDivision implements AutoCloseable {
                 client,
                 peer,
                 group,
-                otherCalls.incrementAndGet(),
-                TimeUnit.SECONDS.toMillis(CHECKPOINT_SECONDS)));
+                adminCallIds.incrementAndGet(),
+                TimeUnit.SECONDS.toMillis(CHECKPOINT_TIMEOUT_SECONDS)));
       } catch (TimeoutIOException e) {
         if (!first) {
           throw e;

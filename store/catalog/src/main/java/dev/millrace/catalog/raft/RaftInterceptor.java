@@ -41,7 +41,7 @@ final class RaftInterceptor implements ServerInterceptor {
   /// The id of the most recently started checkpoint transfer, the only one that can complete. Ratis
   /// counts the pieces of all transfers together, and the files of earlier transfers are deleted.
   @GuardedBy("this")
-  private String transfer = "";
+  private String currentTransferId = "";
 
   /// @param admitted tells whether a node may connect. It is checked for each message, so that a
   ///   removed node loses its open connections
@@ -107,18 +107,18 @@ final class RaftInterceptor implements ServerInterceptor {
       RaftProtos.InstallSnapshotRequestProto piece,
       Consumer<RaftProtos.InstallSnapshotRequestProto> ratis) {
     if (piece.getSnapshotChunk().getRequestIndex() == 0) {
-      transfer = piece.getSnapshotChunk().getRequestId();
+      currentTransferId = piece.getSnapshotChunk().getRequestId();
     }
     RaftServer.Division started = raft;
-    if (started == null || !transfer.equals(piece.getSnapshotChunk().getRequestId())) {
+    if (started == null || !currentTransferId.equals(piece.getSnapshotChunk().getRequestId())) {
       return false;
     }
-    boolean late =
+    boolean outdated =
         piece.getLeaderTerm() < started.getInfo().getCurrentTerm()
             || piece.getSnapshotChunk().getTermIndex().getIndex()
                 <= started.getRaftLog().getLastCommittedIndex();
     ratis.accept(
-        late ? piece.toBuilder().clearLastRaftConfigurationLogEntryProto().build() : piece);
+        outdated ? piece.toBuilder().clearLastRaftConfigurationLogEntryProto().build() : piece);
     return true;
   }
 
@@ -151,21 +151,21 @@ final class RaftInterceptor implements ServerInterceptor {
   private boolean keepsCommitted(MasterId sender, Object message) {
     boolean checked =
         switch (message) {
-          case RaftProtos.AppendEntriesRequestProto append -> check(sender, append);
+          case RaftProtos.AppendEntriesRequestProto append -> checkAppend(sender, append);
           // A checkpoint doesn't show which entries it includes, so ask the sender for its history.
           case RaftProtos.InstallSnapshotRequestProto piece ->
               piece.getSnapshotChunk().getRequestIndex() > 0
                   || divergence.compare(sender).isPresent();
           default -> true;
         };
-    return checked && !divergence.has(sender);
+    return checked && !divergence.isDiverged(sender);
   }
 
   /// Checks an append against the commit history, and records the leader as diverged if they
   /// conflict.
   ///
   /// @return false if Ratis hasn't started, so the check can't be made yet
-  private boolean check(MasterId leader, RaftProtos.AppendEntriesRequestProto append) {
+  private boolean checkAppend(MasterId leader, RaftProtos.AppendEntriesRequestProto append) {
     RaftServer.Division started = raft;
     if (started == null) {
       return false;
@@ -181,7 +181,7 @@ final class RaftInterceptor implements ServerInterceptor {
                 .anyMatch(history::contradicts);
     // A leader of an earlier term may legitimately lack later commits. Ratis rejects it anyway.
     if (contradicts && append.getLeaderTerm() >= started.getInfo().getCurrentTerm()) {
-      divergence.found(leader);
+      divergence.markDiverged(leader);
     }
     return true;
   }

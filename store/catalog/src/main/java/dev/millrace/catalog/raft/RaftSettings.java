@@ -44,8 +44,8 @@ final class RaftSettings {
     RaftServerConfigKeys.setStorageDir(properties, List.of(raftFolder.toFile()));
     RaftServerConfigKeys.setRemovedGroupsDir(
         properties, raftFolder.resolveSibling("raft-removed").toFile());
-    log(properties);
-    snapshots(properties, checkpointEntries);
+    configureLog(properties);
+    configureSnapshots(properties, checkpointEntries);
     // Let a suspended server (SIGSTOP, a sleeping laptop) continue. By default, it shuts down
     // permanently after a pause of 60 seconds.
     RaftServerConfigKeys.setCloseThreshold(properties, PAUSE_MAX);
@@ -56,7 +56,7 @@ final class RaftSettings {
     return properties;
   }
 
-  private static void log(RaftProperties properties) {
+  private static void configureLog(RaftProperties properties) {
     SizeInBytes entry = SizeInBytes.valueOf(ENTRY_MAX_BYTES + ENTRY_OVERHEAD_BYTES);
     RaftServerConfigKeys.Log.Appender.setBufferByteLimit(properties, entry);
     // Ratis requires the buffer to hold an entry plus its length and checksum.
@@ -79,7 +79,7 @@ final class RaftSettings {
     RaftServerConfigKeys.Log.setPurgeGap(properties, 1);
   }
 
-  private static void snapshots(RaftProperties properties, long checkpointEntries) {
+  private static void configureSnapshots(RaftProperties properties, long checkpointEntries) {
     RaftServerConfigKeys.Snapshot.setAutoTriggerEnabled(properties, true);
     RaftServerConfigKeys.Snapshot.setAutoTriggerThreshold(properties, checkpointEntries);
     RaftServerConfigKeys.Snapshot.setCreationGap(properties, 1);

@@ -12,12 +12,12 @@ import org.apache.ratis.server.RaftServer;
 interface RaftTransport {
   /// Returns the configuration for a single voter that opens no port.
   ///
-  /// @param told receives progress messages during a slow startup
-  static RaftTransport singleVoter(Consumer<String> told) {
+  /// @param progress receives progress messages during a slow startup
+  static RaftTransport singleVoter(Consumer<String> progress) {
     return new RaftTransport() {
       @Override
       public void showProgress(String line) {
-        told.accept(line);
+        progress.accept(line);
       }
 
       @Override

@@ -43,13 +43,13 @@ import org.slf4j.LoggerFactory;
 final class RaftVoters implements Voters {
   /// How many election timeouts a voter must be unresponsive for before it is reported. A busy
   /// machine occasionally misses a heartbeat, which is no reason to advise removing it.
-  private static final int REPORTED_SILENCE = 3;
+  private static final int SILENT_TIMEOUTS_BEFORE_REPORT = 3;
 
   private static final Logger LOG = LoggerFactory.getLogger(RaftVoters.class);
 
   /// A removed master can't become a voter again for this long, unless it has lost its master role
   /// in the meantime.
-  private static final Duration REMOVED_FOR = Duration.ofSeconds(30);
+  private static final Duration REJOIN_DELAY = Duration.ofSeconds(30);
 
   /// How long a removal waits for another change to finish. If that isn't enough, the gateway asks
   /// a second time.
@@ -65,7 +65,7 @@ final class RaftVoters implements Voters {
   /// about to stop.
   private final Set<MasterId> leaving = ConcurrentHashMap.newKeySet();
 
-  private final Set<NodeId> renewed = ConcurrentHashMap.newKeySet();
+  private final Set<NodeId> givenNewIncarnation = ConcurrentHashMap.newKeySet();
   private final AtomicBoolean renewedTwice = new AtomicBoolean();
   private volatile @Nullable String damage;
   private final AtomicBoolean changing = new AtomicBoolean();
@@ -84,7 +84,7 @@ final class RaftVoters implements Voters {
   /// Grants a node an incarnation number that it has never had, derived from the index of a new log
   /// entry.
   synchronized VoterIdentity newIncarnation(NodeId node, Endpoint raft) {
-    joiningMaster(node, raft);
+    requireExpectedMaster(node, raft);
     term.confirmBy(
         replica.voterSet(), voter -> !voter.node().equals(node) && !leaving.contains(voter));
     if (node.equals(self)) {
@@ -93,7 +93,7 @@ final class RaftVoters implements Voters {
     }
     term.touch("incarnation");
     replica.voterSet().of(node).ifPresent(voter -> leaving.add(voter.id()));
-    if (!renewed.add(node)) {
+    if (!givenNewIncarnation.add(node)) {
       renewedTwice.set(true);
     }
     return term.voterOf(new MasterId(node, term.appliedIndex() + 1));
@@ -110,7 +110,7 @@ final class RaftVoters implements Voters {
   /// @return false if the master needs a new incarnation first
   boolean claim(NodeId node, VoterRequest request) {
     MasterId id = request.voter().master();
-    Member member = joiningMaster(node, request.raft());
+    Member member = requireExpectedMaster(node, request.raft());
     if (!id.node().equals(node) || request.voter().lineage() > term.lineage()) {
       throw MasterPeers.notLeader();
     }
@@ -156,7 +156,7 @@ final class RaftVoters implements Voters {
   /// Checks that the cluster's list of members expects this node at this Raft address. A process at
   /// another address is running from a copy of the node's data directory, and must not become a
   /// voter.
-  private Member joiningMaster(NodeId node, Endpoint raft) {
+  private Member requireExpectedMaster(NodeId node, Endpoint raft) {
     return masterPeers
         .map()
         .member(node)
@@ -174,7 +174,7 @@ final class RaftVoters implements Voters {
         .entrySet()
         .removeIf(removal ->
             !masterPeers.hasRole(removal.getKey())
-                || clock.nanoTime() - removal.getValue() > REMOVED_FOR.toNanos());
+                || clock.nanoTime() - removal.getValue() > REJOIN_DELAY.toNanos());
   }
 
   @Override
@@ -284,7 +284,7 @@ final class RaftVoters implements Voters {
   /// @param silence the number of election timeouts without a response after which a voter counts
   ///   as unresponsive; see [Replica.Follower#silence]
   private List<MasterStatus> list(int silence) {
-    term.requireLasting();
+    term.requireStillLeader();
     long committed = replica.commitIndex();
     List<Replica.Follower> followers = replica.followers();
     List<MasterStatus> all = new ArrayList<>();
@@ -326,7 +326,7 @@ final class RaftVoters implements Voters {
 
   @Override
   public List<Problem> problems() {
-    List<MasterStatus> voters = list(REPORTED_SILENCE);
+    List<MasterStatus> voters = list(SILENT_TIMEOUTS_BEFORE_REPORT);
     List<Member> masters = masterPeers.map().with(Role.MASTER);
     Map<NodeId, State> states =
         masterPeers.states(

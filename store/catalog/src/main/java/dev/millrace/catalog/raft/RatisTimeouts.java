@@ -59,32 +59,32 @@ final class RatisTimeouts implements DivisionProperties {
     return TimeDuration.valueOf(time.toMillis(), TimeUnit.MILLISECONDS);
   }
 
-  private Duration now() {
-    return timeout.in(info.getCurrentTerm(), info.getLeaderId() != null);
+  private Duration currentTimeout() {
+    return timeout.forTerm(info.getCurrentTerm(), info.getLeaderId() != null);
   }
 
   @Override
   public TimeDuration minRpcTimeout() {
-    return time(now());
+    return time(currentTimeout());
   }
 
   @Override
   public int minRpcTimeoutMs() {
-    int millis = Math.toIntExact(now().toMillis());
+    int millis = Math.toIntExact(currentTimeout().toMillis());
     lastMinimum.set(millis);
     return millis;
   }
 
   @Override
   public TimeDuration maxRpcTimeout() {
-    return time(now().multipliedBy(2));
+    return time(currentTimeout().multipliedBy(2));
   }
 
   @Override
   public int maxRpcTimeoutMs() {
     int least = lastMinimum.get();
     lastMinimum.remove();
-    return Math.max(least, Math.toIntExact(2 * now().toMillis()));
+    return Math.max(least, Math.toIntExact(2 * currentTimeout().toMillis()));
   }
 
   @Override

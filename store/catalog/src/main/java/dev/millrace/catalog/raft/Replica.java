@@ -175,20 +175,21 @@ final class Replica implements AutoCloseable {
   /// Runs a query once this replica has applied everything that was committed before the query
   /// began. `readIndex` supplies that log index, and `barrier` remembers it, so that further
   /// queries with the same barrier on this replica needn't ask again.
-  <R> R query(CatalogQuery<R> query, ReadBarrier barrier, LongSupplier readIndex, Duration atMost) {
+  <R> R query(
+      CatalogQuery<R> query, ReadBarrier barrier, LongSupplier readIndex, Duration timeout) {
     ReadBarrier.Point point =
         barrier
             .point()
             .filter(passed -> passed.replica() == instance)
             .orElseGet(() -> new ReadBarrier.Point(instance, readIndex.getAsLong()));
     barrier.set(Optional.of(point));
-    return queryAt(point.index(), query, atMost);
+    return queryAt(point.index(), query, timeout);
   }
 
   /// Runs a query as soon as the entry at `index` has been applied.
-  <R> R queryAt(long index, CatalogQuery<R> query, Duration atMost) {
+  <R> R queryAt(long index, CatalogQuery<R> query, Duration timeout) {
     try {
-      if (!division.machine().awaitApplied(index, atMost)) {
+      if (!division.machine().awaitApplied(index, timeout)) {
         throw MasterPeers.unavailable("this one is still catching up");
       }
     } catch (InterruptedException e) {
@@ -222,16 +223,18 @@ final class Replica implements AutoCloseable {
   /// Correctness must not depend on the result.
   List<Follower> followers() {
     long[] matches = info.getFollowerMatchIndices();
-    List<ServerRpcProto> heard = info.getRoleInfoProto().getLeaderInfo().getFollowerInfoList();
-    if (matches == null || matches.length != heard.size()) {
+    List<ServerRpcProto> followerInfos =
+        info.getRoleInfoProto().getLeaderInfo().getFollowerInfoList();
+    if (matches == null || matches.length != followerInfos.size()) {
       return List.of();
     }
     List<Follower> followers = new ArrayList<>();
     for (int i = 0; i < matches.length; i++) {
       followers.add(
           new Follower(
-              MasterId.parse(heard.get(i).getId().getId().toStringUtf8()),
-              (double) heard.get(i).getLastRpcElapsedTimeMs() / raft.properties().maxRpcTimeoutMs(),
+              MasterId.parse(followerInfos.get(i).getId().getId().toStringUtf8()),
+              (double) followerInfos.get(i).getLastRpcElapsedTimeMs()
+                  / raft.properties().maxRpcTimeoutMs(),
               matches[i]));
     }
     return followers;
@@ -326,7 +329,7 @@ final class Replica implements AutoCloseable {
 
   /// Does periodic file maintenance: syncs the commit history, updates the checksummed copy of the
   /// vote, and deletes the leftovers of failed checkpoint transfers.
-  void keepFiles() {
+  void maintainFiles() {
     history.sync();
     try {
       RaftStorageMetadata vote = raft.getRaftStorage().getMetadataFile().getMetadata();
@@ -341,7 +344,7 @@ final class Replica implements AutoCloseable {
   public void close() {
     try (history;
         catalog) {
-      keepFiles();
+      maintainFiles();
     } catch (MillraceException e) {
       // The next start reconciles the vote with its copy.
       LOG.info("event=master-vote-not-copied reason=\"{}\"", e.getMessage());

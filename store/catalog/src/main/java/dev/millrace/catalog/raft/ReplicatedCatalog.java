@@ -42,8 +42,8 @@ import org.slf4j.LoggerFactory;
 /// master can serve a query, once a quorum has confirmed the leader. While this master is the
 /// leader, it also runs the leader's background tasks (*duties*). Thread-safe.
 ///
-/// The folder must either have been set up by [CatalogFolder#found] or be empty. A master whose
-/// folder is empty or unusable automatically gets a copy from the leader and becomes a voter.
+/// The folder must either have been set up by [CatalogFolder#foundCluster] or be empty. A master
+/// whose folder is empty or unusable automatically gets a copy from the leader and becomes a voter.
 public final class ReplicatedCatalog implements CatalogMaster, CatalogBackup {
   private static final Logger LOG = LoggerFactory.getLogger(ReplicatedCatalog.class);
 
@@ -62,16 +62,17 @@ public final class ReplicatedCatalog implements CatalogMaster, CatalogBackup {
   private final Ticker membershipTicker;
   private final Ticker slownessTicker;
   private final Ticker termTicker = new Ticker("master-terms", this::followTerms);
-  private final Ticker dutyTicker = new Ticker("master-duties", DUTIES_POLL, this::keepDuties);
+  private final Ticker dutyTicker =
+      new Ticker("master-duties", DUTIES_POLL, this::syncDutiesWithTerm);
   private final FollowerReads followerReads;
-  private final Registration served;
+  private final Registration registeredProcedures;
   private final AtomicBoolean closed = new AtomicBoolean();
 
   private volatile @Nullable Leading leading;
   private volatile Function<LeadershipTerm, Registration> dutiesOfTerm = _ -> Registration.of();
 
   // Used only by the dutyTicker's thread, and by close() after that thread has ended.
-  private @Nullable LeaderTerm onDuty;
+  private @Nullable LeaderTerm termOfRunningDuties;
   private Registration duties = Registration.of();
 
   /// Opens the catalog, without waiting for a leader.
@@ -116,7 +117,7 @@ public final class ReplicatedCatalog implements CatalogMaster, CatalogBackup {
         new Ticker(
             "master-slowness",
             new SlowLeaderDetector(membership, masterPeers, replication.latency())::step);
-    served =
+    registeredProcedures =
         Registration.of(
             procedures.serve(MasterCalls.STATE, (_, _) -> membership.state()),
             procedures.serve(MasterCalls.COMMITTED, (_, asked) -> committed(asked)),
@@ -144,8 +145,8 @@ public final class ReplicatedCatalog implements CatalogMaster, CatalogBackup {
   }
 
   private void followTerms() {
-    Leading was = leading;
-    if (was != null && was.term().isCurrent()) {
+    Leading previous = leading;
+    if (previous != null && previous.term().isCurrent()) {
       return;
     }
     endTerm();
@@ -170,32 +171,32 @@ public final class ReplicatedCatalog implements CatalogMaster, CatalogBackup {
   }
 
   private void endTerm() {
-    Leading was = leading;
-    if (was != null) {
-      LOG.info("event=master-term-ended term={}", was.term().number());
+    Leading previous = leading;
+    if (previous != null) {
+      LOG.info("event=master-term-ended term={}", previous.term().number());
       leading = null;
-      was.term().close();
+      previous.term().close();
       dutyTicker.wake();
-      was.maintenance().close();
+      previous.maintenance().close();
     }
   }
 
-  private void keepDuties() {
-    if (onDuty != null && onDuty.isCurrent()) {
+  private void syncDutiesWithTerm() {
+    if (termOfRunningDuties != null && termOfRunningDuties.isCurrent()) {
       return;
     }
     endDuties();
     Leading now = leading;
     if (now != null && now.term().isCurrent()) {
       duties = dutiesOfTerm.apply(now.term());
-      onDuty = now.term();
+      termOfRunningDuties = now.term();
     }
   }
 
   private void endDuties() {
     Registration ending = duties;
     duties = Registration.of();
-    onDuty = null;
+    termOfRunningDuties = null;
     ending.close();
   }
 
@@ -374,7 +375,7 @@ public final class ReplicatedCatalog implements CatalogMaster, CatalogBackup {
   public void close() {
     if (!closed.getAndSet(true)) {
       try (membership;
-          served;
+          registeredProcedures;
           Registration _ = this::endTerm;
           termTicker;
           slownessTicker;

@@ -21,7 +21,7 @@ record SlowLeaderDetector(
     VoterMembership membership, MasterPeers masterPeers, Supplier<WriteLatency> latency) {
   /// A quorum of the other masters must be this many times as fast, so that a load that slows all
   /// masters doesn't change the leader.
-  private static final int FACTOR = 4;
+  private static final int REQUIRED_SPEED_RATIO = 4;
 
   private static final Logger LOG = LoggerFactory.getLogger(SlowLeaderDetector.class);
 
@@ -31,22 +31,23 @@ record SlowLeaderDetector(
       membership
           .replica()
           .filter(Replica::isElected)
-          .ifPresent(replica -> giveWay(replica, own.delay()));
+          .ifPresent(replica -> handOverIfOthersFaster(replica, own.delay()));
     }
   }
 
-  private void giveWay(Replica replica, Duration delay) {
-    Set<MasterId> quick =
+  private void handOverIfOthersFaster(Replica replica, Duration delay) {
+    Set<MasterId> fasterMasters =
         masterPeers.states(masterPeers.others()).values().stream()
-            .filter(it -> it.hasRoom() && it.delay().multipliedBy(FACTOR).compareTo(delay) < 0)
+            .filter(it ->
+                it.hasRoom() && it.delay().multipliedBy(REQUIRED_SPEED_RATIO).compareTo(delay) < 0)
             .flatMap(it -> it.voter().stream())
             .map(MasterCalls.VoterIdentity::master)
             .collect(Collectors.toSet());
     Optional<Replica.Follower> successor =
         replica.followers().stream()
-            .filter(it -> quick.contains(it.id()))
+            .filter(it -> fasterMasters.contains(it.id()))
             .max(Comparator.comparingLong(Replica.Follower::matchIndex));
-    if (successor.isEmpty() || !replica.voterSet().isMajority(quick)) {
+    if (successor.isEmpty() || !replica.voterSet().isMajority(fasterMasters)) {
       return;
     }
     LOG.warn("event=master-steps-down term={} delay-ms={}", replica.term(), delay.toMillis());

@@ -49,11 +49,11 @@ final class VoteFiles {
   private final Path voteCopy;
   private final Path voters;
   private final Path votersCopy;
-  private final Path born;
-  private final Path identityFile;
+  private final Path markerFile;
+  private final Path markerIdentityFile;
 
   @GuardedBy("this")
-  private @Nullable Vote copied;
+  private @Nullable Vote lastCopiedVote;
 
   /// @param current the folder that contains Ratis' own files
   VoteFiles(Path raft, Path current) {
@@ -61,19 +61,21 @@ final class VoteFiles {
     voters = current.resolve("raft-meta.conf");
     voteCopy = raft.resolve("vote");
     votersCopy = raft.resolve("voters");
-    born = raft.resolve("born");
-    identityFile = raft.resolve("birthmark");
+    markerFile = raft.resolve("born");
+    markerIdentityFile = raft.resolve("birthmark");
   }
 
   /// Creates an empty file that never changes, and records its inode and creation time, which
   /// copying the folder wouldn't preserve.
-  void markBirth() throws IOException {
-    CatalogFiles.replace(born, new byte[0]);
-    writeChecked(identityFile, birth());
+  void markAsOriginal() throws IOException {
+    CatalogFiles.replace(markerFile, new byte[0]);
+    writeChecked(markerIdentityFile, markerIdentity());
   }
 
-  private byte[] birth() throws IOException {
-    return (Files.getAttribute(born, "unix:ino") + " " + Files.getAttribute(born, "creationTime"))
+  private byte[] markerIdentity() throws IOException {
+    return (Files.getAttribute(markerFile, "unix:ino")
+            + " "
+            + Files.getAttribute(markerFile, "creationTime"))
         .getBytes(UTF_8);
   }
 
@@ -81,16 +83,17 @@ final class VoteFiles {
   /// original acknowledged.
   boolean areOriginal() {
     try {
-      return Files.exists(born) && Arrays.equals(readChecked(identityFile).orElse(null), birth());
+      return Files.exists(markerFile)
+          && Arrays.equals(readChecked(markerIdentityFile).orElse(null), markerIdentity());
     } catch (IOException e) {
-      throw CatalogFiles.failure(born, e);
+      throw CatalogFiles.failure(markerFile, e);
     }
   }
 
   synchronized void copyVote(Vote now) {
-    if (!now.equals(copied)) {
+    if (!now.equals(lastCopiedVote)) {
       writeChecked(voteCopy, now.text());
-      copied = now;
+      lastCopiedVote = now;
     }
   }
 

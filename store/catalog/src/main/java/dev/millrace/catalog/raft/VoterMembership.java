@@ -57,7 +57,7 @@ final class VoterMembership implements AutoCloseable {
   private volatile @Nullable Replica replica;
 
   /// The reason why the replica must be replaced by a new incarnation, or null if there is none.
-  private volatile @Nullable String unfit;
+  private volatile @Nullable String unfitReason;
 
   /// Tracks whether the replica in the folder has diverged. Null until the replica is first opened.
   private volatile @Nullable DivergenceDetector divergence;
@@ -65,7 +65,7 @@ final class VoterMembership implements AutoCloseable {
   private volatile String whyClosed = "";
   private volatile String notice = "";
   private long comparedTerm;
-  private long lineageHeard;
+  private long highestPeerLineage;
   private long lastTryNanos = clock.nanoTime();
   private long backOffNanos;
 
@@ -99,14 +99,14 @@ final class VoterMembership implements AutoCloseable {
             Optional.of(open.voter()),
             open.term(),
             open.catalog().hasRoom(),
-            isDiverged() ? DIVERGED : Objects.requireNonNullElse(unfit, notice),
+            isDiverged() ? DIVERGED : Objects.requireNonNullElse(unfitReason, notice),
             divergedCopies.problems(),
             delay);
   }
 
   /// Whether the replica has neither been retired nor found to have diverged.
   boolean isFit() {
-    return unfit == null && !isDiverged();
+    return unfitReason == null && !isDiverged();
   }
 
   private boolean isDiverged() {
@@ -116,7 +116,7 @@ final class VoterMembership implements AutoCloseable {
 
   /// Requests that this replica be replaced as soon as the other masters form a quorum without it.
   void retire(String reason) {
-    unfit = reason;
+    unfitReason = reason;
   }
 
   /// Verifies the replica's tables, and requests its replacement if they are damaged.
@@ -146,9 +146,12 @@ final class VoterMembership implements AutoCloseable {
       divergedCopies.rescan();
       Collection<State> others = masterPeers.states(masterPeers.others()).values();
       others.forEach(other ->
-          other.voter().ifPresent(voter -> lineageHeard = Math.max(lineageHeard, voter.lineage())));
+          other
+              .voter()
+              .ifPresent(
+                  voter -> highestPeerLineage = Math.max(highestPeerLineage, voter.lineage())));
       FolderIdentity identity = folder.check(lineage());
-      DivergenceDetector known = watch(identity);
+      DivergenceDetector known = divergenceTracker(identity);
       known.compare(others);
       if (yieldToDiverged(known)) {
         identity = folder.check(lineage());
@@ -170,12 +173,12 @@ final class VoterMembership implements AutoCloseable {
               replication,
               identity.voter(),
               folder.votes(identity),
-              watch(identity),
+              divergenceTracker(identity),
               onRoleChange);
       LOG.info("event=master-up master={} lineage={}", identity.voter().master(), identity.life());
       onRoleChange.run();
     } catch (MillraceException e) {
-      down(e);
+      closeAfterFailure(e);
       if (e.code().kind() == ErrorCode.Kind.USER || masterPeers.others().isEmpty()) {
         throw e;
       }
@@ -183,7 +186,7 @@ final class VoterMembership implements AutoCloseable {
   }
 
   /// Returns the divergence tracker, which is kept when the replica is reopened.
-  private DivergenceDetector watch(FolderIdentity identity) {
+  private DivergenceDetector divergenceTracker(FolderIdentity identity) {
     DivergenceDetector known = divergence;
     if (known == null) {
       known = new DivergenceDetector(identity.voter(), folder.history(), masterPeers);
@@ -195,7 +198,7 @@ final class VoterMembership implements AutoCloseable {
   /// Sets this replica aside if a master whose commit history contradicts it leads a quorum that
   /// doesn't include this master. Returns whether the replica was set aside.
   private boolean yieldToDiverged(DivergenceDetector known) {
-    for (NodeId other : known.remaining()) {
+    for (NodeId other : known.pruneAndListResponding()) {
       if (reincarnate(
           DIVERGED,
           () ->
@@ -222,41 +225,41 @@ final class VoterMembership implements AutoCloseable {
   }
 
   private long lineage() {
-    return Math.max(lineageHeard, masterPeers.map().lineage());
+    return Math.max(highestPeerLineage, masterPeers.map().lineage());
   }
 
   void step() {
-    replica().flatMap(Replica::failure).ifPresent(this::down);
+    replica().flatMap(Replica::failure).ifPresent(this::closeAfterFailure);
     if (replica().filter(open -> open.voter().lineage() < lineage()).isPresent()) {
-      down(MasterPeers.unavailable("the cluster has begun lineage " + lineage()));
+      closeAfterFailure(MasterPeers.unavailable("the cluster has begun lineage " + lineage()));
     }
     if (!divergedCopies.isEmpty()) {
       divergedCopies.rescan();
     }
-    boolean wanted = masterPeers.hasRole(config.self());
+    boolean hasMasterRole = masterPeers.hasRole(config.self());
     DivergenceDetector known = divergence;
-    if (wanted && known != null) {
+    if (hasMasterRole && known != null) {
       replica().ifPresent(open -> compareWithLeader(open, known));
       yieldToDiverged(known);
     }
-    String reason = unfit;
-    boolean due = clock.nanoTime() - lastTryNanos >= backOffNanos;
-    if (wanted && due && reason != null && !masterPeers.others().isEmpty()) {
+    String reason = unfitReason;
+    boolean backoffElapsed = clock.nanoTime() - lastTryNanos >= backOffNanos;
+    if (hasMasterRole && backoffElapsed && reason != null && !masterPeers.others().isEmpty()) {
       reincarnate(reason);
     }
-    if (wanted && due && replica == null) {
+    if (hasMasterRole && backoffElapsed && replica == null) {
       open();
     }
     Replica open = replica;
     if (open != null) {
-      open.keepFiles();
-      if (wanted && unfit == null) {
-        claim(open);
+      open.maintainFiles();
+      if (hasMasterRole && unfitReason == null) {
+        requestVoterSeat(open);
       }
     }
   }
 
-  private void down(MillraceException why) {
+  private void closeAfterFailure(MillraceException why) {
     String reason = String.valueOf(why.getMessage());
     if (!reason.equals(whyClosed) && Files.exists(FolderIdentity.file(config.folder()))) {
       LOG.warn("event=master-down reason=\"{}\"", reason);
@@ -297,7 +300,7 @@ final class VoterMembership implements AutoCloseable {
     folder.beginAs(masterPeers.map().cluster(), voter, lacksCommitted(voter));
     divergence = null;
     comparedTerm = 0;
-    unfit = null;
+    unfitReason = null;
     divergedCopies.rescan();
     LOG.info("event=master-new-incarnation master={} reason=\"{}\"", voter.master(), reason);
     return true;
@@ -309,7 +312,7 @@ final class VoterMembership implements AutoCloseable {
     if (divergence == null && CatalogFolder.lineage(config.folder()).isPresent()) {
       FolderIdentity identity = MasterFolder.identity(config.folder());
       if (identity.inCluster() && identity.group().equals(granted.group())) {
-        watch(identity);
+        divergenceTracker(identity);
       }
     }
     DivergenceDetector known = divergence;
@@ -319,7 +322,7 @@ final class VoterMembership implements AutoCloseable {
     return isDiverged();
   }
 
-  private void claim(Replica open) {
+  private void requestVoterSeat(Replica open) {
     VoterSet voters = open.voterSet();
     Optional<Master> recorded =
         voters.of(config.self()).filter(voter -> voter.id().equals(open.self().id()));

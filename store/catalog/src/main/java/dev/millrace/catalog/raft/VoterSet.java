@@ -34,11 +34,12 @@ record VoterSet(List<Master> current, List<Master> previous) {
 
   /// Whether these masters form a quorum. During a change, they must be a majority of both the old
   /// and the new voters.
-  boolean isMajority(Set<MasterId> some) {
-    return isMajority(some, current) && (previous.isEmpty() || isMajority(some, previous));
+  boolean isMajority(Set<MasterId> masters) {
+    return isMajority(masters, current) && (previous.isEmpty() || isMajority(masters, previous));
   }
 
-  private static boolean isMajority(Set<MasterId> some, List<Master> voters) {
-    return 2 * voters.stream().filter(voter -> some.contains(voter.id())).count() > voters.size();
+  private static boolean isMajority(Set<MasterId> masters, List<Master> voters) {
+    return 2 * voters.stream().filter(voter -> masters.contains(voter.id())).count()
+        > voters.size();
   }
 }

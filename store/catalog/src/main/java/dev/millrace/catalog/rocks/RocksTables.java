@@ -105,14 +105,14 @@ public final class RocksTables implements CatalogTables, AutoCloseable {
   private static final byte[] BEFORE_ALL = {0};
 
   private final Path folder;
-  private final Deque<AbstractImmutableNativeReference> owned = new ArrayDeque<>();
+  private final Deque<AbstractImmutableNativeReference> nativeResources = new ArrayDeque<>();
   private final Map<Table, ColumnFamilyHandle> families = new ConcurrentHashMap<>();
-  private final ColumnFamilyOptions plain;
+  private final ColumnFamilyOptions compressedOptions;
   private final ColumnFamilyOptions versionOptions;
   private final ColumnFamilyHandle defaultFamily;
   private final RocksDB db;
   private final WriteOptions writeOptions;
-  private final ReadOptions latest;
+  private final ReadOptions latestReadOptions;
   private final ReentrantReadWriteLock lifetime = new ReentrantReadWriteLock();
   private volatile Applied applied;
 
@@ -132,15 +132,15 @@ public final class RocksTables implements CatalogTables, AutoCloseable {
     try {
       Files.createDirectories(folder);
       boolean fresh = !Files.exists(folder.resolve("CURRENT"));
-      refuseLost(fresh);
-      writeOptions = own(new WriteOptions()).setDisableWAL(true);
-      latest = own(new ReadOptions());
-      LRUCache cache = own(new LRUCache(BLOCK_CACHE_BYTES));
-      plain = own(familyOptions(CompressionType.LZ4_COMPRESSION, cache));
+      refuseMissingCurrentFile(fresh);
+      writeOptions = closeLater(new WriteOptions()).setDisableWAL(true);
+      latestReadOptions = closeLater(new ReadOptions());
+      LRUCache cache = closeLater(new LRUCache(BLOCK_CACHE_BYTES));
+      compressedOptions = closeLater(familyOptions(CompressionType.LZ4_COMPRESSION, cache));
       // The `versions` table is stored without compression, because encrypted bytes and random ids
       // don't compress.
       versionOptions =
-          own(familyOptions(CompressionType.NO_COMPRESSION, cache))
+          closeLater(familyOptions(CompressionType.NO_COMPRESSION, cache))
               .setEnableBlobFiles(true)
               .setMinBlobSize(BLOB_BYTES)
               .setBlobFileSize(FILE_BYTES)
@@ -149,11 +149,13 @@ public final class RocksTables implements CatalogTables, AutoCloseable {
       List<String> names = familyNames(fresh);
       List<ColumnFamilyDescriptor> descriptors = names.stream().map(this::descriptor).toList();
       List<ColumnFamilyHandle> handles = new ArrayList<>();
-      db = own(RocksDB.open(own(dbOptions()), folder.toString(), descriptors, handles));
-      handles.forEach(this::own);
+      db =
+          closeLater(
+              RocksDB.open(closeLater(dbOptions()), folder.toString(), descriptors, handles));
+      handles.forEach(this::closeLater);
       defaultFamily = handles.getFirst();
       for (int i = 1; i < names.size(); i++) {
-        adopt(names.get(i), handles.get(i));
+        registerFamily(names.get(i), handles.get(i));
       }
       applied = readApplied();
       checkFormat(fresh);
@@ -189,32 +191,33 @@ public final class RocksTables implements CatalogTables, AutoCloseable {
 
   private ColumnFamilyDescriptor descriptor(String name) {
     return new ColumnFamilyDescriptor(
-        name.getBytes(UTF_8), name.equals(Table.VERSIONS.storedName()) ? versionOptions : plain);
+        name.getBytes(UTF_8),
+        name.equals(Table.VERSIONS.storedName()) ? versionOptions : compressedOptions);
   }
 
   /// Associates an opened column family with its table. An unknown family is ignored if it is
   /// empty.
   ///
   /// @throws MillraceException HOME_VERSION for an unknown family that has rows
-  private void adopt(String name, ColumnFamilyHandle family) throws RocksDBException {
+  private void registerFamily(String name, ColumnFamilyHandle family) throws RocksDBException {
     for (Table table : Table.values()) {
       if (table.storedName().equals(name)) {
         families.put(table, family);
         return;
       }
     }
-    try (RocksIterator rows = db.newIterator(family, latest)) {
+    try (RocksIterator rows = db.newIterator(family, latestReadOptions)) {
       rows.seekToFirst();
       rows.status();
       if (rows.isValid()) {
-        throw ValueCodec.newer("its table '" + Text.printable(name) + "'");
+        throw ValueCodec.newerReleaseError("its table '" + Text.printable(name) + "'");
       }
     }
   }
 
   /// Fails if there are table files but no CURRENT file. CURRENT must have been lost, and RocksDB
   /// would otherwise start an empty catalog.
-  private void refuseLost(boolean fresh) throws IOException {
+  private void refuseMissingCurrentFile(boolean fresh) throws IOException {
     if (!fresh) {
       return;
     }
@@ -249,7 +252,7 @@ public final class RocksTables implements CatalogTables, AutoCloseable {
   }
 
   private ColumnFamilyOptions familyOptions(CompressionType compression, LRUCache cache) {
-    BloomFilter bloom = own(new BloomFilter(BLOOM_BITS_PER_KEY));
+    BloomFilter bloom = closeLater(new BloomFilter(BLOOM_BITS_PER_KEY));
     return new ColumnFamilyOptions()
         .setWriteBufferSize(WRITE_BUFFER_BYTES)
         .setTargetFileSizeBase(FILE_BYTES)
@@ -264,19 +267,19 @@ public final class RocksTables implements CatalogTables, AutoCloseable {
                 .setBlockSize(8 * ByteUnits.KIB));
   }
 
-  private <T extends AbstractImmutableNativeReference> T own(T reference) {
-    owned.push(reference);
+  private <T extends AbstractImmutableNativeReference> T closeLater(T reference) {
+    nativeResources.push(reference);
     return reference;
   }
 
   private void releaseOwned() {
-    while (!owned.isEmpty()) {
-      owned.pop().close();
+    while (!nativeResources.isEmpty()) {
+      nativeResources.pop().close();
     }
   }
 
   private void checkFormat(boolean fresh) throws RocksDBException {
-    byte[] format = db.get(defaultFamily, latest, FORMAT_KEY);
+    byte[] format = db.get(defaultFamily, latestReadOptions, FORMAT_KEY);
     if (format == null && (fresh || applied.equals(Applied.NOTHING))) {
       db.put(defaultFamily, writeOptions, FORMAT_KEY, FORMAT);
     } else if (!Arrays.equals(format, FORMAT)) {
@@ -288,7 +291,7 @@ public final class RocksTables implements CatalogTables, AutoCloseable {
   }
 
   private Applied readApplied() throws RocksDBException {
-    byte[] value = db.get(defaultFamily, latest, APPLIED_KEY);
+    byte[] value = db.get(defaultFamily, latestReadOptions, APPLIED_KEY);
     if (value == null) {
       return Applied.NOTHING;
     }
@@ -301,7 +304,7 @@ public final class RocksTables implements CatalogTables, AutoCloseable {
   private ColumnFamilyHandle familyToWrite(Table table) throws RocksDBException {
     ColumnFamilyHandle family = families.get(table);
     if (family == null) {
-      family = own(db.createColumnFamily(descriptor(table.storedName())));
+      family = closeLater(db.createColumnFamily(descriptor(table.storedName())));
       families.put(table, family);
     }
     return family;
@@ -309,7 +312,7 @@ public final class RocksTables implements CatalogTables, AutoCloseable {
 
   @Override
   public byte @Nullable [] get(Table table, byte[] key) {
-    return get(latest, table, key);
+    return get(latestReadOptions, table, key);
   }
 
   private byte @Nullable [] get(ReadOptions options, Table table, byte[] key) {
@@ -323,7 +326,7 @@ public final class RocksTables implements CatalogTables, AutoCloseable {
 
   @Override
   public CatalogView.RowCursor rowsBefore(Table table, byte @Nullable [] end) {
-    return new Cursor(table, latest, end);
+    return new Cursor(table, latestReadOptions, end);
   }
 
   /// Runs `reader` on a consistent snapshot, without blocking writes.
@@ -400,11 +403,11 @@ public final class RocksTables implements CatalogTables, AutoCloseable {
 
   /// Overwrites the recorded term and index of the last applied entry, for a catalog that is
   /// starting a new log.
-  public void renumber(Applied as) {
+  public void renumber(Applied position) {
     try (WriteBatch batch = new WriteBatch()) {
-      putApplied(batch, as);
+      putApplied(batch, position);
       db.write(writeOptions, batch);
-      applied = as;
+      applied = position;
     } catch (RocksDBException e) {
       throw RocksErrors.of(folder, e);
     }

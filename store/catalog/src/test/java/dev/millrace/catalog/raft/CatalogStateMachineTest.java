@@ -26,7 +26,7 @@ final class CatalogStateMachineTest {
     ClientId self = ClientId.randomId();
     CatalogStateMachine machine = machine(self);
     PendingEntry entry = new PendingEntry(7, EntryTime.of(1), CatalogFolder.FORMAT, List.of());
-    machine.expect(entry);
+    machine.registerPending(entry);
     assertThat(machine.startTransaction(request(self, 7)).getStateMachineContext()).isSameAs(entry);
     assertThat(machine.startTransaction(request(ClientId.randomId(), 7)).getStateMachineContext())
         .isNull();

@@ -64,7 +64,7 @@ final class DivergenceDetectorTest {
           });
       assertThat(problems()).contains("1 of 1 lost files");
     });
-    CatalogFiles.deleteTree(DivergedCopy.in(a.config.folder()).getFirst());
+    CatalogFiles.deleteTree(DivergedCopy.listFolders(a.config.folder()).getFirst());
     TestMasters.await(() -> assertThat(problems()).isEmpty());
   }
 
@@ -114,7 +114,7 @@ final class DivergenceDetectorTest {
     CatalogFiles.deleteTree(c.path("raft"));
     CatalogFolders.copy(backup, c.path("raft"));
     // Files that are overwritten in place keep their inodes.
-    new VoteFiles(c.path("raft"), c.current()).markBirth();
+    new VoteFiles(c.path("raft"), c.current()).markAsOriginal();
     b.start();
     c.start();
     put("later");
@@ -147,7 +147,7 @@ final class DivergenceDetectorTest {
     masters.assertWorking("after");
     assertThat(
             masters.running().stream()
-                .filter(node -> !DivergedCopy.in(node.config.folder()).isEmpty()))
+                .filter(node -> !DivergedCopy.listFolders(node.config.folder()).isEmpty()))
         .containsExactly(a);
     TestMasters.await(() -> {
       a.catalog()

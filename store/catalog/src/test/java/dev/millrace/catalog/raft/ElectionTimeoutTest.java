@@ -42,10 +42,10 @@ final class ElectionTimeoutTest {
   void itDoublesWhileElectionsGiveNoLeader() {
     var timeout = new ElectionTimeout(CONFIGURED, clock, 10);
 
-    assertThat(LongStream.rangeClosed(10, 16).map(term -> timeout.in(term, false).toMillis()))
+    assertThat(LongStream.rangeClosed(10, 16).map(term -> timeout.forTerm(term, false).toMillis()))
         .containsExactly(400L, 400L, 400L, 800L, 1600L, 3200L, 3200L);
-    assertThat(timeout.in(16, true)).isEqualTo(CONFIGURED);
-    assertThat(timeout.in(17, false)).isEqualTo(CONFIGURED);
+    assertThat(timeout.forTerm(16, true)).isEqualTo(CONFIGURED);
+    assertThat(timeout.forTerm(17, false)).isEqualTo(CONFIGURED);
   }
 
   @Test

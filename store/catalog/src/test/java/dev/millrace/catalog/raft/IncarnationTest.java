@@ -151,10 +151,10 @@ final class IncarnationTest {
     }
     Path folder = node.config.folder();
     Path obstacle = Files.createSymbolicLink(node.path("checkpoints"), Path.of("nowhere"));
-    assertFails(ErrorCode.IO_ERROR, "checkpoints", () -> CatalogFolder.found(node.config));
+    assertFails(ErrorCode.IO_ERROR, "checkpoints", () -> CatalogFolder.foundCluster(node.config));
     Files.delete(obstacle);
 
-    assertThat(CatalogFolder.found(node.config)).isEqualTo(CatalogFolder.cluster(folder));
+    assertThat(CatalogFolder.foundCluster(node.config)).isEqualTo(CatalogFolder.cluster(folder));
     node.start();
     masters.assertWorking("after");
   }

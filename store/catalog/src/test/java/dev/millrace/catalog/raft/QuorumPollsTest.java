@@ -32,11 +32,11 @@ final class QuorumPollsTest {
   @Test
   void theLastMajorityIsAskedAloneAndSometimesAll() {
     int questions = 0;
-    for (int i = 0; i < QuorumPolls.ALL_EVERY; i++) {
+    for (int i = 0; i < QuorumPolls.FULL_POLL_INTERVAL; i++) {
       assertThat(run(patient)).containsOnly("a", "b");
       questions += asked.size();
     }
-    assertThat(questions).isEqualTo(2 * QuorumPolls.ALL_EVERY + 2);
+    assertThat(questions).isEqualTo(2 * QuorumPolls.FULL_POLL_INTERVAL + 2);
   }
 
   @Test

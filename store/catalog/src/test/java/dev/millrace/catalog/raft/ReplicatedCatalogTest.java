@@ -363,7 +363,7 @@ final class ReplicatedCatalogTest {
       embedded.writeIn(older);
       embedded.execute(bucket("files"));
     }
-    CatalogFolder.found(first.config);
+    CatalogFolder.foundCluster(first.config);
     first.start();
     masters.client.execute(bucket("before"));
     Voters voters = first.catalog().voters();

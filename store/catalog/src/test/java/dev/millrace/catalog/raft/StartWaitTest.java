@@ -12,9 +12,9 @@ final class StartWaitTest {
   void aReplayIsAwaitedAndShownAndIdlenessIsNot() {
     List<String> told = new ArrayList<>();
     var wait = new StartWait(told::add);
-    assertThat(IntStream.range(0, 1000)).allMatch(step -> wait.goesOn(step / 100, 10));
+    assertThat(IntStream.range(0, 1000)).allMatch(step -> wait.shouldKeepWaiting(step / 100, 10));
     assertThat(told.getLast()).endsWith("at entry 10 of 10");
-    assertThat(IntStream.range(0, 1000).takeWhile(_ -> wait.goesOn(10, 10)))
-        .hasSize(StartWait.IDLE_STEPS - 1);
+    assertThat(IntStream.range(0, 1000).takeWhile(_ -> wait.shouldKeepWaiting(10, 10)))
+        .hasSize(StartWait.MAX_IDLE_STEPS - 1);
   }
 }

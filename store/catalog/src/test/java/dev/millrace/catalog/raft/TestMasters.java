@@ -205,7 +205,7 @@ final class TestMasters implements AutoCloseable {
 
     /// The folder of Ratis' own files.
     Path current() {
-      return new FolderLayout(config).current(MasterFolder.identity(config.folder()));
+      return new FolderLayout(config).currentLogFolder(MasterFolder.identity(config.folder()));
     }
 
     List<String> buckets() {
@@ -231,7 +231,7 @@ final class TestMasters implements AutoCloseable {
     try (RaftCatalog embedded = RaftCatalog.open(first.config)) {
       embedded.execute(bucket(BUCKET.toString()));
     }
-    CatalogFolder.found(first.config);
+    CatalogFolder.foundCluster(first.config);
     first.start();
     for (int i = 1; i < voters; i++) {
       add().start();

@@ -36,7 +36,7 @@ public final class AlertNotifier {
 
   /// A change is reported only after this many consecutive steps have seen it, so that a node's
   /// restart raises no alert.
-  public static final int STEPS = 4;
+  public static final int STEPS_BEFORE_NOTICE = 4;
 
   /// A source of one-off notices, which have no matching "resolved" notice. It tracks for itself
   /// which notices each channel has received.
@@ -50,20 +50,23 @@ public final class AlertNotifier {
 
   private final Catalog catalog;
   private AlertChannel channel;
-  private final UnaryOperator<Map<String, String>> rules;
-  private final Map<String, Integer> changing = new HashMap<>();
-  private @Nullable Map<String, String> told;
+  private final UnaryOperator<Map<String, String>> computeActiveAlerts;
+  private final Map<String, Integer> stepsSinceChange = new HashMap<>();
+  private @Nullable Map<String, String> reportedAlerts;
   private boolean failing;
 
   /// Whether `told` has changes that the catalog lacks.
   private boolean unsaved;
 
-  /// @param rules computes the active alerts, given the alerts that have already been reported
+  /// @param computeActiveAlerts computes the active alerts, given the alerts that have already been
+  ///   reported
   public AlertNotifier(
-      Catalog catalog, AlertChannel channel, UnaryOperator<Map<String, String>> rules) {
+      Catalog catalog,
+      AlertChannel channel,
+      UnaryOperator<Map<String, String>> computeActiveAlerts) {
     this.catalog = catalog;
     this.channel = channel;
-    this.rules = rules;
+    this.computeActiveAlerts = computeActiveAlerts;
   }
 
   /// Starts a thread for each channel. The channels are looked up before every step, so a change of
@@ -73,7 +76,7 @@ public final class AlertNotifier {
   public static Registration start(
       Catalog catalog,
       Supplier<List<AlertChannel>> channels,
-      UnaryOperator<Map<String, String>> rules,
+      UnaryOperator<Map<String, String>> computeActiveAlerts,
       Function<List<AlertChannel>, Outbox> outbox,
       Duties duties) {
     Map<String, AlertNotifier> byName = new HashMap<>();
@@ -85,7 +88,7 @@ public final class AlertNotifier {
           for (AlertChannel channel : current) {
             AlertNotifier alertNotifier =
                 byName.computeIfAbsent(
-                    channel.name(), _ -> new AlertNotifier(catalog, channel, rules));
+                    channel.name(), _ -> new AlertNotifier(catalog, channel, computeActiveAlerts));
             steps.put(
                 channel.name(),
                 () -> {
@@ -100,24 +103,24 @@ public final class AlertNotifier {
 
   /// Evaluates the alerts once, and sends any notices that are due.
   public void step() {
-    Map<String, String> known = told == null ? load() : told;
-    told = known;
+    Map<String, String> reported = reportedAlerts == null ? load() : reportedAlerts;
+    reportedAlerts = reported;
     if (unsaved) {
-      save(known);
+      save(reported);
     }
-    Map<String, String> now = rules.apply(Map.copyOf(known));
-    Set<String> changed = new TreeSet<>(now.keySet());
-    changed.addAll(known.keySet());
-    changed.removeIf(key -> now.containsKey(key) == known.containsKey(key));
-    changing.keySet().retainAll(changed);
+    Map<String, String> active = computeActiveAlerts.apply(Map.copyOf(reported));
+    Set<String> changed = new TreeSet<>(active.keySet());
+    changed.addAll(reported.keySet());
+    changed.removeIf(key -> active.containsKey(key) == reported.containsKey(key));
+    stepsSinceChange.keySet().retainAll(changed);
     for (String key : changed) {
-      String text = now.getOrDefault(key, known.getOrDefault(key, ""));
-      if (changing.merge(key, 1, Integer::sum) < STEPS) {
+      String text = active.getOrDefault(key, reported.getOrDefault(key, ""));
+      if (stepsSinceChange.merge(key, 1, Integer::sum) < STEPS_BEFORE_NOTICE) {
         DutyRun.skipped(); // Nothing was sent, so don't report success.
-      } else if (send(AlertChannel.Notice.ofStore(key, text, now.containsKey(key)))) {
-        changing.remove(key);
-        known.compute(key, (_, _) -> now.get(key));
-        save(known);
+      } else if (send(AlertChannel.Notice.ofStore(key, text, active.containsKey(key)))) {
+        stepsSinceChange.remove(key);
+        reported.compute(key, (_, _) -> active.get(key));
+        save(reported);
       }
     }
   }

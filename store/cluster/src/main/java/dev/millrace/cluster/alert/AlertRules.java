@@ -19,10 +19,10 @@ import java.util.TreeMap;
 /// An active alert ends only when its cause is known to be gone. A new leader that hasn't finished
 /// counting copies, or hasn't heard from a node, therefore doesn't end any.
 public final class AlertRules {
-  private static final String FILES = "files-endangered";
-  private static final String MACHINE = "machine-lost/";
-  private static final String DISK = "disk-full/";
-  private static final String ABSENT = "disk-absent/";
+  private static final String FILES_KEY = "files-endangered";
+  private static final String MACHINE_LOST_PREFIX = "machine-lost/";
+  private static final String DISK_FULL_PREFIX = "disk-full/";
+  private static final String DISK_ABSENT_PREFIX = "disk-absent/";
 
   /// A disk becomes nearly full when less than `FULL_BELOW` of its usable space is free, and stays
   /// so until `FULL_UNTIL` is free. The gap keeps the alert from flapping.
@@ -43,13 +43,13 @@ public final class AlertRules {
       String id = member.id().brief();
       String machine = "machine " + Text.printable(member.machine()) + " (node " + id + ")";
       if (member.liveness() == Liveness.LOST) {
-        alerts.put(MACHINE + id, machine + " is lost");
+        alerts.put(MACHINE_LOST_PREFIX + id, machine + " is lost");
       } else if (member.liveness() != Liveness.OPEN || node.usage().equals(NodeUsage.UNKNOWN)) {
-        keep(before, MACHINE + id, alerts);
+        keepActive(before, MACHINE_LOST_PREFIX + id, alerts);
       }
       if (node.usage().disks().isEmpty()) {
-        keep(before, DISK + id, alerts);
-        keep(before, ABSENT + id, alerts);
+        keepActive(before, DISK_FULL_PREFIX + id, alerts);
+        keepActive(before, DISK_ABSENT_PREFIX + id, alerts);
       }
       addDisks(id, machine, node.usage().disks(), before, alerts);
       if (member.has(Role.STORAGE)) {
@@ -61,13 +61,13 @@ public final class AlertRules {
 
   /// Returns the active alerts of a standalone node.
   public static Map<String, String> ofMachine(
-      List<NodeInfo> nodes, Redundancy ledger, Map<String, String> before) {
+      List<NodeInfo> nodes, Redundancy redundancy, Map<String, String> before) {
     Map<String, String> alerts = new TreeMap<>();
-    addFiles(ledger, before, alerts);
+    addFiles(redundancy, before, alerts);
     for (NodeInfo node : nodes) {
       String machine = "machine " + Text.printable(node.host());
       if (node.damagedChunks() > 0) {
-        alerts.putIfAbsent(FILES, "files are at risk: " + machine + " has damaged chunks");
+        alerts.putIfAbsent(FILES_KEY, "files are at risk: " + machine + " has damaged chunks");
       }
       addDisks(node.id().brief(), machine, node.disks(), before, alerts);
       addAbsent(node.id().brief(), machine, node.disks(), alerts);
@@ -78,13 +78,17 @@ public final class AlertRules {
   /// Adds the alert for lost or endangered files. While the leader is still counting copies, it
   /// assumes that unchecked copies are good, so any losses that it already reports are real.
   private static void addFiles(
-      Redundancy ledger, Map<String, String> before, Map<String, String> alerts) {
-    if (ledger.lost() > 0 || (!ledger.counting() && ledger.atRisk() > 0)) {
+      Redundancy redundancy, Map<String, String> before, Map<String, String> alerts) {
+    if (redundancy.lost() > 0 || (!redundancy.counting() && redundancy.atRisk() > 0)) {
       alerts.put(
-          FILES,
-          "files need attention: " + ledger.lost() + " lost, " + ledger.atRisk() + " at risk");
-    } else if (ledger.counting()) {
-      keep(before, FILES, alerts);
+          FILES_KEY,
+          "files need attention: "
+              + redundancy.lost()
+              + " lost, "
+              + redundancy.atRisk()
+              + " at risk");
+    } else if (redundancy.counting()) {
+      keepActive(before, FILES_KEY, alerts);
     }
   }
 
@@ -96,7 +100,7 @@ public final class AlertRules {
       if (disk.absent()) {
         String path = Text.printable(disk.path());
         alerts.put(
-            ABSENT + node + path.replace(" ", "%20"),
+            DISK_ABSENT_PREFIX + node + path.replace(" ", "%20"),
             "disk " + path + " of " + machine + " is absent");
       }
     }
@@ -109,7 +113,7 @@ public final class AlertRules {
       Map<String, String> before,
       Map<String, String> alerts) {
     for (DiskInfo disk : disks) {
-      String key = DISK + node + "/" + disk.id();
+      String key = DISK_FULL_PREFIX + node + "/" + disk.id();
       long roomBytes = disk.capacityBytes() - disk.headRoomBytes();
       if (disk.freeBytes() - disk.headRoomBytes()
           < roomBytes * (before.containsKey(key) ? FULL_UNTIL : FULL_BELOW)) {
@@ -119,7 +123,8 @@ public final class AlertRules {
     }
   }
 
-  private static void keep(Map<String, String> before, String prefix, Map<String, String> alerts) {
+  private static void keepActive(
+      Map<String, String> before, String prefix, Map<String, String> alerts) {
     before.forEach((key, text) -> {
       if (key.startsWith(prefix)) {
         alerts.put(key, text);

@@ -18,10 +18,10 @@ public enum WebhookFormat {
 
   /// The length limit for Discord and ntfy. Discord accepts 2,000 characters, and escaping can
   /// double the length. ntfy accepts 4,096 bytes.
-  private static final int SHORT_CHARACTERS = 950;
+  private static final int MAX_SHORT_CHARACTERS = 950;
 
   /// The template for Teams. It uses a `TextRun`, whose text isn't interpreted as Markdown.
-  private static final String CARD =
+  private static final String TEAMS_CARD =
       """
       {"type":"message","attachments":[{"contentType":"application/vnd.microsoft.card.adaptive",\
       "content":{"type":"AdaptiveCard","version":"1.2",\
@@ -67,7 +67,7 @@ public enum WebhookFormat {
                   quote(notice.key()),
                   notice.begun() ? "firing" : "resolved",
                   quote(withoutMentions(line)));
-      case TEAMS -> CARD.replace("TEXT", quote(line));
+      case TEAMS -> TEAMS_CARD.replace("TEXT", quote(line));
       case DISCORD ->
           "{\"content\":%s,\"allowed_mentions\":{\"parse\":[]}}"
               .formatted(quote(shorten(line).replaceAll("[\\\\*_~`|<\\[]", "\\\\$0")));
@@ -81,9 +81,9 @@ public enum WebhookFormat {
   }
 
   private static String shorten(String line) {
-    return line.codePointCount(0, line.length()) <= SHORT_CHARACTERS
+    return line.codePointCount(0, line.length()) <= MAX_SHORT_CHARACTERS
         ? line
-        : line.substring(0, line.offsetByCodePoints(0, SHORT_CHARACTERS)) + "…";
+        : line.substring(0, line.offsetByCodePoints(0, MAX_SHORT_CHARACTERS)) + "…";
   }
 
   private static String quote(String text) {

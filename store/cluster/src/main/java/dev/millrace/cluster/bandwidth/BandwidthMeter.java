@@ -49,9 +49,9 @@ public final class BandwidthMeter {
   /// and determines the payload size.
   private static final Duration WARM_UP = Duration.ofMillis(300);
 
-  private static final Duration MEASURED = Duration.ofMillis(700);
-  private static final Duration CALL_WITHIN = Duration.ofSeconds(5);
-  private static final Duration ALL_WITHIN = Duration.ofSeconds(20);
+  private static final Duration MEASUREMENT_TIME = Duration.ofMillis(700);
+  private static final Duration CALL_TIMEOUT = Duration.ofSeconds(5);
+  private static final Duration TOTAL_TIMEOUT = Duration.ofSeconds(20);
 
   private final Peers peers;
   private final Clock clock;
@@ -78,7 +78,7 @@ public final class BandwidthMeter {
               + to.brief()
               + ": it can't measure a network link to itself: choose another node");
     }
-    return peers.call(from, MEASURE, to, ALL_WITHIN);
+    return peers.call(from, MEASURE, to, TOTAL_TIMEOUT);
   }
 
   private Measurement measureFromHere(NodeId to) {
@@ -87,13 +87,13 @@ public final class BandwidthMeter {
     long firstRate = rate(to, 2 * MIN_BYTES, WARM_UP);
     // Choose a size at which each call takes a tenth of a second while all senders are active.
     int callBytes = Math.clamp(firstRate / (10L * SENDERS), MIN_BYTES, MAX_BYTES);
-    return new Measurement(rate(to, callBytes, MEASURED), roundTripNanos / 1000);
+    return new Measurement(rate(to, callBytes, MEASUREMENT_TIME), roundTripNanos / 1000);
   }
 
   /// Makes one call, and returns how long it took.
   private long send(NodeId to, Bytes payload) {
     long startNanos = clock.nanoTime();
-    var _ = peers.call(to, DISCARD, payload, CALL_WITHIN);
+    var _ = peers.call(to, DISCARD, payload, CALL_TIMEOUT);
     return clock.nanoTime() - startNanos;
   }
 
@@ -120,10 +120,10 @@ public final class BandwidthMeter {
     return sentBytes;
   }
 
-  private static byte[] write(Measurement line) {
+  private static byte[] write(Measurement measurement) {
     return ByteBuffer.allocate(2 * Long.BYTES)
-        .putLong(line.bytesPerSecond())
-        .putLong(line.roundTripMicros())
+        .putLong(measurement.bytesPerSecond())
+        .putLong(measurement.roundTripMicros())
         .array();
   }
 

@@ -1,6 +1,6 @@
 package dev.millrace.cluster.bandwidth;
 
-import static dev.millrace.cluster.bandwidth.ProbeTransfers.MEASURED;
+import static dev.millrace.cluster.bandwidth.ProbeTransfers.MEASUREMENT_TIME;
 import static dev.millrace.cluster.bandwidth.ProbeTransfers.PIECE_BYTES;
 import static dev.millrace.cluster.bandwidth.ProbeTransfers.rate;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -63,7 +63,7 @@ public final class NetworkLinkProbe {
 
   private static final long NOT_SLOW = Long.MAX_VALUE;
 
-  private static final int SOURCES = 2;
+  private static final int PEERS_MEASURED = 2;
 
   private static final int BUSY_STEPS = 3;
 
@@ -75,37 +75,37 @@ public final class NetworkLinkProbe {
 
   private static final Duration CROSS_CHECK_TIMEOUT = Duration.ofSeconds(10);
 
-  private static final Duration REST = Duration.ofSeconds(15);
-  private static final Duration REST_OF_USABLE_LINE = Duration.ofMinutes(1);
+  private static final Duration PAUSE_BETWEEN_MEASUREMENTS = Duration.ofSeconds(15);
+  private static final Duration PAUSE_IF_SLOW_BUT_USABLE = Duration.ofMinutes(1);
   private static final Logger LOG = LoggerFactory.getLogger(NetworkLinkProbe.class);
 
   private final ClusterView view;
   private final ProbeTransfers transfers;
   private final Peers peers;
-  private final IntSupplier requests;
+  private final IntSupplier activeChunkRequests;
   private final Supplier<MachineTraffic> traffic;
   private final Clock clock;
   private volatile OptionalLong slowLine = OptionalLong.empty();
   private volatile boolean slowInCrossCheck;
   private MachineTraffic trafficBefore = new MachineTraffic(0, 0);
   private long busySinceNanos;
-  private long restEndNanos;
+  private long nextMeasurementNanos;
   private int busySteps;
 
-  /// @param requests supplies the number of chunk requests that this node is serving
+  /// @param activeChunkRequests supplies the number of chunk requests that this node is serving
   public NetworkLinkProbe(
       ClusterView view,
       Peers peers,
-      IntSupplier requests,
+      IntSupplier activeChunkRequests,
       Supplier<MachineTraffic> traffic,
       Clock clock) {
     this.view = view;
     this.peers = peers;
-    this.requests = requests;
+    this.activeChunkRequests = activeChunkRequests;
     this.traffic = traffic;
     this.clock = clock.paced();
     this.transfers = new ProbeTransfers(peers, traffic, this.clock);
-    this.restEndNanos = this.clock.nanoTime();
+    this.nextMeasurementNanos = this.clock.nanoTime();
   }
 
   /// Lets peers ask this node to measure its side.
@@ -121,7 +121,7 @@ public final class NetworkLinkProbe {
   /// Expresses an extremely slow ("crawling") link in the same terms as a slow disk, for deciding
   /// whether a leader should step down.
   public WriteLatency latency() {
-    return isVerySlow() ? new WriteLatency(MEASURED, true) : WriteLatency.NONE;
+    return isVerySlow() ? new WriteLatency(MEASUREMENT_TIME, true) : WriteLatency.NONE;
   }
 
   private boolean isVerySlow() {
@@ -130,7 +130,7 @@ public final class NetworkLinkProbe {
 
   /// Measures the link if it is known or suspected to be slow, and wasn't measured recently.
   public void step() {
-    if (clock.nanoTime() - restEndNanos < 0
+    if (clock.nanoTime() - nextMeasurementNanos < 0
         || !(slowLine.isPresent() || slowInCrossCheck || isSuspect())) {
       return;
     }
@@ -141,15 +141,18 @@ public final class NetworkLinkProbe {
     if (isVerySlow() != crawled) {
       LOG.info("event=line-measured crawls={}", isVerySlow());
     }
-    restEndNanos =
+    nextMeasurementNanos =
         clock.nanoTime()
-            + (slowLine.isPresent() && !isVerySlow() ? REST_OF_USABLE_LINE : REST).toNanos();
+            + (slowLine.isPresent() && !isVerySlow()
+                    ? PAUSE_IF_SLOW_BUT_USABLE
+                    : PAUSE_BETWEEN_MEASUREMENTS)
+                .toNanos();
   }
 
   /// Returns whether chunk requests have been in progress for `BUSY_STEPS` steps in a row while the
   /// link carried little traffic.
   private boolean isSuspect() {
-    busySteps = requests.getAsInt() > 0 ? busySteps % BUSY_STEPS + 1 : 0;
+    busySteps = activeChunkRequests.getAsInt() > 0 ? busySteps % BUSY_STEPS + 1 : 0;
     if (busySteps == 1) {
       trafficBefore = traffic.get();
       busySinceNanos = clock.nanoTime();
@@ -160,13 +163,13 @@ public final class NetworkLinkProbe {
   }
 
   private long slowerDirection() {
-    List<NodeId> nodes = otherMachines().limit(SOURCES).toList();
+    List<NodeId> nodes = otherMachines().limit(PEERS_MEASURED).toList();
     if (nodes.stream().allMatch(this::isCrawling)) {
       return NOT_SLOW;
     }
     long download = ownRate(nodes, Direction.DOWNLOAD);
     // With only two machines, this node's upload is the download that its peer measures.
-    return download < LocalProblems.CRAWL_BYTES_PER_SECOND || nodes.size() < SOURCES
+    return download < LocalProblems.CRAWL_BYTES_PER_SECOND || nodes.size() < PEERS_MEASURED
         ? download
         : Math.min(download, ownRate(nodes, Direction.UPLOAD));
   }
@@ -193,12 +196,13 @@ public final class NetworkLinkProbe {
     List<Timing> all = result.timings().stream().filter(it -> !isCrawling(it.peer())).toList();
     // Require two peers and some traffic. A single silent peer may be hung, and a link that carries
     // nothing is down rather than slow.
-    boolean congested = all.size() == SOURCES && result.carriedBytes() >= PIECE_BYTES;
-    boolean blamed =
+    boolean congested = all.size() == PEERS_MEASURED && result.carriedBytes() >= PIECE_BYTES;
+    boolean networkIsBottleneck =
         !all.isEmpty()
-            && all.stream().allMatch(it -> it.contrasts() || (congested && it.starved()));
-    boolean overloaded = !clock.stretch(MEASURED).equals(MEASURED);
-    if (blamed && (rate < LocalProblems.CRAWL_BYTES_PER_SECOND || !overloaded)) {
+            && all.stream()
+                .allMatch(it -> it.isLimitedByBandwidth() || (congested && it.starved()));
+    boolean overloaded = !clock.stretch(MEASUREMENT_TIME).equals(MEASUREMENT_TIME);
+    if (networkIsBottleneck && (rate < LocalProblems.CRAWL_BYTES_PER_SECOND || !overloaded)) {
       return rate;
     }
     boolean stillCrawls =

@@ -25,16 +25,16 @@ record ProbeTransfers(Peers peers, Supplier<MachineTraffic> traffic, Clock clock
   static final Procedure<Done, Bytes> PIECE =
       new Procedure<>(Service.LINES, "piece", Codec.NOTHING, Codec.BYTES);
 
-  static final Duration MEASURED = Duration.ofSeconds(2);
+  static final Duration MEASUREMENT_TIME = Duration.ofSeconds(2);
 
   private static final int MAX_PIECES = 8;
 
   /// The network is the bottleneck when pieces take this many times as long as empty calls.
-  private static final int CONTRAST = 3;
+  private static final int BOTTLENECK_RATIO = 3;
 
   /// The timeout for one call. Other traffic that saturates a slow link starves these calls, and
   /// they must not wait for it to end.
-  private static final Duration CALL_WITHIN = Duration.ofSeconds(3);
+  private static final Duration CALL_TIMEOUT = Duration.ofSeconds(3);
 
   enum Direction {
     DOWNLOAD,
@@ -59,15 +59,15 @@ record ProbeTransfers(Peers peers, Supplier<MachineTraffic> traffic, Clock clock
     /// Whether even the fastest piece took the whole measurement period. A full queue on the link
     /// delays empty calls too, so comparing the two kinds of call shows nothing in this case.
     boolean starved() {
-      return !refused() && pieceNanos >= MEASURED.toNanos();
+      return !refused() && pieceNanos >= MEASUREMENT_TIME.toNanos();
     }
 
-    boolean contrasts() {
-      return pieceNanos / CONTRAST > emptyNanos;
+    boolean isLimitedByBandwidth() {
+      return pieceNanos / BOTTLENECK_RATIO > emptyNanos;
     }
 
     boolean responsive() {
-      return emptyNanos < MEASURED.toNanos();
+      return emptyNanos < MEASUREMENT_TIME.toNanos();
     }
   }
 
@@ -88,7 +88,7 @@ record ProbeTransfers(Peers peers, Supplier<MachineTraffic> traffic, Clock clock
     MachineTraffic after = traffic.get();
     // If empty calls are slow too, the cause may be heavy traffic in the other direction.
     long carriedBytes =
-        all.stream().anyMatch(Timing::contrasts)
+        all.stream().anyMatch(Timing::isLimitedByBandwidth)
             ? direction.bytes(after) - direction.bytes(before)
             : after.since(before);
     long rate =
@@ -101,11 +101,11 @@ record ProbeTransfers(Peers peers, Supplier<MachineTraffic> traffic, Clock clock
   private Timing time(NodeId peer, Direction direction) {
     List<Long> pieceNanos = new ArrayList<>();
     long emptyNanos = Long.MAX_VALUE;
-    long endNanos = clock.nanoTime() + MEASURED.toNanos();
+    long endNanos = clock.nanoTime() + MEASUREMENT_TIME.toNanos();
     long startNanos = clock.nanoTime();
     try {
       do {
-        Duration timeout = clock.stretch(CALL_WITHIN);
+        Duration timeout = clock.stretch(CALL_TIMEOUT);
         startNanos = clock.nanoTime();
         var _ = peers.call(peer, BandwidthMeter.DISCARD, Bytes.EMPTY, timeout);
         emptyNanos = Math.min(emptyNanos, clock.nanoTime() - startNanos);
@@ -117,7 +117,7 @@ record ProbeTransfers(Peers peers, Supplier<MachineTraffic> traffic, Clock clock
         pieceNanos.add(clock.nanoTime() - startNanos);
       } while (pieceNanos.size() < MAX_PIECES && clock.nanoTime() - endNanos < 0);
     } catch (MillraceException _) {
-      if (clock.nanoTime() - startNanos < MEASURED.toNanos()) {
+      if (clock.nanoTime() - startNanos < MEASUREMENT_TIME.toNanos()) {
         return new Timing(peer, Long.MAX_VALUE, Long.MAX_VALUE);
       }
       pieceNanos.add(clock.nanoTime() - startNanos);

@@ -113,7 +113,7 @@ public final class TrafficCounter {
     Set<String> cards = new HashSet<>();
     own.map(Set::of).orElse(names).stream().flatMap(this::cards).forEach(cards::add);
     // Some virtual machines and switch chips stack one card on another.
-    cards.removeAll(cards.stream().flatMap(this::lower).toList());
+    cards.removeAll(cards.stream().flatMap(this::underlyingInterfaces).toList());
     // After nsenter, /sys still describes the previous network namespace.
     cards.retainAll(names);
     return cards.isEmpty() ? own.map(Set::of).orElse(Set.of()) : cards;
@@ -122,10 +122,10 @@ public final class TrafficCounter {
   private Stream<String> cards(String name) {
     return Files.exists(folder(name).resolve("device"))
         ? Stream.of(name)
-        : lower(name).flatMap(this::cards);
+        : underlyingInterfaces(name).flatMap(this::cards);
   }
 
-  private Stream<String> lower(String name) {
+  private Stream<String> underlyingInterfaces(String name) {
     return Stream.ofNullable(folder(name).toFile().list())
         .flatMap(Stream::of)
         .filter(file -> file.startsWith(LOWER))

@@ -99,7 +99,7 @@ public final class ClusterDuties {
   /// task is still reported.
   private void poll(Member member) {
     NodeDuties response = ask(member);
-    LastReport before = of(member);
+    LastReport before = lastResponseOf(member);
     reports.put(
         member,
         response.unknown().isEmpty()
@@ -109,7 +109,7 @@ public final class ClusterDuties {
                 before.missed + 1));
   }
 
-  private LastReport of(Member member) {
+  private LastReport lastResponseOf(Member member) {
     return reports.getOrDefault(
         member, new LastReport(NodeDuties.unknown(member.id(), "the node was not asked yet"), 0));
   }
@@ -120,7 +120,7 @@ public final class ClusterDuties {
         .map(member ->
             member.id().equals(view.self())
                 ? NodeDuties.known(member.id(), own.states())
-                : of(member).duties)
+                : lastResponseOf(member).duties)
         .toList();
   }
 
@@ -130,7 +130,7 @@ public final class ClusterDuties {
   public List<Problem> reminders() {
     List<Problem> reminders = new ArrayList<>();
     for (Member member : view.map().members()) {
-      if (of(member).missed >= MISSED_RESPONSES) {
+      if (lastResponseOf(member).missed >= MISSED_RESPONSES) {
         reminders.add(
             new Problem(
                 "the status of background tasks on node " + member.id().brief() + " is unknown",

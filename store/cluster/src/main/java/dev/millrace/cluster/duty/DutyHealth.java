@@ -45,11 +45,11 @@ public record DutyHealth(List<NodeDuties> nodes) {
   /// Returns the active alerts. An alert that has been reported ends only when its task is known to
   /// be working or gone, so a restart or a new leader doesn't end any.
   ///
-  /// @param told the alerts that have been reported and not yet resolved, by key
-  public Map<String, String> alerts(Map<String, String> told) {
+  /// @param reportedAlerts the alerts that have been reported and not yet resolved, by key
+  public Map<String, String> alerts(Map<String, String> reportedAlerts) {
     Map<String, String> alerts = new TreeMap<>();
     for (NodeDuties node : nodes) {
-      told.forEach((key, text) -> {
+      reportedAlerts.forEach((key, text) -> {
         if (node.unknown().isPresent()
             && key.startsWith(ALERT)
             && key.endsWith("/" + node.node().brief())) {
@@ -57,12 +57,12 @@ public record DutyHealth(List<NodeDuties> nodes) {
         }
       });
       for (DutyState state : node.states()) {
-        String key = ALERT + state.name() + (followsLeader(state) ? "" : "/" + node.node().brief());
+        String key = ALERT + state.name() + (runsOnLeader(state) ? "" : "/" + node.node().brief());
         switch (state.status()) {
           case FAILING, OVERDUE -> alerts.put(key, describe(node.node(), state));
           case PENDING, RETRYING -> {
-            if (told.containsKey(key)) {
-              alerts.putIfAbsent(key, told.get(key));
+            if (reportedAlerts.containsKey(key)) {
+              alerts.putIfAbsent(key, reportedAlerts.get(key));
             }
           }
           case OK, PAUSED -> {}
@@ -72,7 +72,7 @@ public record DutyHealth(List<NodeDuties> nodes) {
     return alerts;
   }
 
-  private static boolean followsLeader(DutyState state) {
+  private static boolean runsOnLeader(DutyState state) {
     return Stream.of(Duty.values())
         .filter(
             duty -> duty.place() == DutyScope.LEADER || duty.place() == DutyScope.CLUSTER_LEADER)

@@ -38,7 +38,7 @@ import java.util.function.Supplier;
 /// candidate. That happens when the lease lapses, when the holder has no jobs and the auxiliary is
 /// better placed, or when the auxiliary can reach all nodes and the holder can't.
 public final class BalancerController implements Registration {
-  static final Duration LEASE = Duration.ofMillis(1500);
+  static final Duration LEASE_LENGTH = Duration.ofMillis(1500);
 
   /// How late a renewal may be if the holder's node is still sending heartbeats. Its machine is
   /// merely busy, and a takeover would add to the load.
@@ -148,7 +148,8 @@ public final class BalancerController implements Registration {
     boolean auxiliary = next.isPresent() && next.get().id().equals(caller);
     if (auxiliary && primary().isEmpty() && canFence()) {
       Holder holder = new Holder(caller, request.nonce(), request.pid(), clock.currentMillis());
-      Lease granted = leases.assign(Lease.BALANCER, Optional.of(holder.text()), LEASE, epochFloor);
+      Lease granted =
+          leases.assign(Lease.BALANCER, Optional.of(holder.text()), LEASE_LENGTH, epochFloor);
       return new LeaseResponse(granted.epoch(), false);
     }
     return new LeaseResponse(0, auxiliary);
@@ -180,10 +181,10 @@ public final class BalancerController implements Registration {
   }
 
   private Optional<Holder> primary() {
-    return holder().filter(this::inTime);
+    return holder().filter(this::isStillValid);
   }
 
-  private synchronized boolean inTime(Holder holder) {
+  private synchronized boolean isStillValid(Holder holder) {
     boolean heartbeats =
         view.map()
             .member(holder.node())
@@ -199,7 +200,8 @@ public final class BalancerController implements Registration {
   }
 
   private synchronized Optional<Member> auxiliary() {
-    Optional<Member> next = candidates.next(view.map(), this::hasLease, clock.paced().nanoTime());
+    Optional<Member> next =
+        candidates.bestOtherCandidate(view.map(), this::hasLease, clock.paced().nanoTime());
     if (!next.map(Member::id).equals(lastAuxiliary)) {
       lastAuxiliary = next.map(Member::id);
       auxiliarySinceMillis = clock.currentMillis();

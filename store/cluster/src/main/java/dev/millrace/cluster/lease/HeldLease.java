@@ -25,7 +25,7 @@ public final class HeldLease {
   /// Two thirds of the lease's length, so that the holder pauses before the leader may replace it.
   /// An overloaded holder may pause too late, in which case its commands are rejected because of
   /// their epoch.
-  static final Duration VALID_FOR = BalancerController.LEASE.multipliedBy(2).dividedBy(3);
+  static final Duration VALID_FOR = BalancerController.LEASE_LENGTH.multipliedBy(2).dividedBy(3);
 
   /// How long a command waits for a paused lease to be renewed. It is long enough for the masters
   /// to hold an election.
@@ -51,7 +51,7 @@ public final class HeldLease {
     return epoch;
   }
 
-  synchronized void renewed(long sentNanos) {
+  synchronized void recordRenewal(long sentNanos) {
     renewedNanos = sentNanos;
     notifyAll();
   }
@@ -70,13 +70,13 @@ public final class HeldLease {
     return ended;
   }
 
-  /// Waits up to `atMost` for the lease to end, and returns whether it has.
-  public boolean awaitEnd(Duration atMost) {
-    return await(this::ended, atMost);
+  /// Waits up to `timeout` for the lease to end, and returns whether it has.
+  public boolean awaitEnd(Duration timeout) {
+    return await(this::ended, timeout);
   }
 
-  private synchronized boolean await(BooleanSupplier condition, Duration atMost) {
-    long endNanos = clock.nanoTime() + atMost.toNanos();
+  private synchronized boolean await(BooleanSupplier condition, Duration timeout) {
+    long endNanos = clock.nanoTime() + timeout.toNanos();
     try {
       while (!condition.getAsBoolean()) {
         long leftNanos = endNanos - clock.nanoTime();

@@ -44,7 +44,8 @@ final class LeaseCandidates {
   }
 
   /// Returns the best candidate other than the current holder.
-  Optional<Member> next(ClusterMap map, BiPredicate<NodeId, LeaseRequest> hasLease, long nowNanos) {
+  Optional<Member> bestOtherCandidate(
+      ClusterMap map, BiPredicate<NodeId, LeaseRequest> hasLease, long nowNanos) {
     candidates.values().removeIf(last -> nowNanos - last.atNanos() >= IDLE_TIMEOUT.toNanos());
     return candidates.entrySet().stream()
         .filter(entry -> !hasLease.test(entry.getKey(), entry.getValue().request()))
@@ -65,19 +66,19 @@ final class LeaseCandidates {
   /// Whether the holder must give way even though it has jobs, because some gateways or workers
   /// can't reach it.
   boolean displaces(Member candidate, NodeId holder) {
-    Partitions cuts = partitions.get();
+    Partitions currentPartitions = partitions.get();
     return candidate.liveness() == Liveness.OPEN
-        && cuts.affects(holder)
-        && !cuts.affects(candidate.id());
+        && currentPartitions.affects(holder)
+        && !currentPartitions.affects(candidate.id());
   }
 
   /// Orders nodes from best to worst. In order of importance, a node should be reachable by all
   /// others, be in service, be outside the leader's failure domain, have the balancer role, and not
   /// be the leader.
   private Comparator<Member> preference(ClusterMap map) {
-    Partitions cuts = partitions.get();
+    Partitions currentPartitions = partitions.get();
     String leadersDomain = map.member(leader).map(Member::domain).orElse("");
-    return Comparator.comparing((Member member) -> cuts.affects(member.id()))
+    return Comparator.comparing((Member member) -> currentPartitions.affects(member.id()))
         .thenComparing(member -> member.standing() != Standing.SERVING)
         .thenComparing(member -> member.domain().equals(leadersDomain))
         .thenComparing(member -> !member.has(Role.BALANCER))

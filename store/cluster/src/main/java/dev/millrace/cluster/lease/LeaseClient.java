@@ -20,27 +20,27 @@ public final class LeaseClient implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(LeaseClient.class);
 
   /// The interval between requests from the primary and from the auxiliary (the next in line).
-  static final Duration RENEWAL = Duration.ofMillis(250);
+  static final Duration RENEWAL_INTERVAL = Duration.ofMillis(250);
 
   /// The pause between the requests of any other candidate.
-  static final Duration STANDBY = Duration.ofSeconds(1);
+  static final Duration STANDBY_INTERVAL = Duration.ofSeconds(1);
 
   private final Function<LeaseRequest, LeaseResponse> leader;
-  private final Consumer<HeldLease> elected;
+  private final Consumer<HeldLease> onElected;
   private final IdSource ids;
   private final Clock clock;
   private long nonce;
   private @Nullable HeldLease lease;
 
   /// @param leader sends a request to the leader
-  /// @param elected called whenever this node is granted a new epoch. It must not block
+  /// @param onElected called whenever this node is granted a new epoch. It must not block
   public LeaseClient(
       Function<LeaseRequest, LeaseResponse> leader,
-      Consumer<HeldLease> elected,
+      Consumer<HeldLease> onElected,
       IdSource ids,
       Clock clock) {
     this.leader = leader;
-    this.elected = elected;
+    this.onElected = onElected;
     this.ids = ids;
     this.clock = clock;
     this.nonce = ids.random64();
@@ -53,7 +53,7 @@ public final class LeaseClient implements AutoCloseable {
       endLease();
     }
     long sentNanos = clock.nanoTime();
-    Duration interval = RENEWAL;
+    Duration interval = RENEWAL_INTERVAL;
     try {
       LeaseResponse response =
           leader.apply(
@@ -65,10 +65,11 @@ public final class LeaseClient implements AutoCloseable {
                   refusedReports,
                   workerProblems));
       if (lease == null && response.epoch() == 0) {
-        interval = response.auxiliary() ? RENEWAL : STANDBY;
+        interval = response.auxiliary() ? RENEWAL_INTERVAL : STANDBY_INTERVAL;
       } else {
-        follow(response.epoch(), sentNanos);
-        interval = lease == null ? Duration.ZERO : RENEWAL; // the next request frees the lease
+        applyResponse(response.epoch(), sentNanos);
+        interval =
+            lease == null ? Duration.ZERO : RENEWAL_INTERVAL; // the next request frees the lease
       }
     } catch (MillraceException e) {
       LOG.debug("event=bid-unanswered reason=\"{}\"", e.getMessage());
@@ -76,13 +77,13 @@ public final class LeaseClient implements AutoCloseable {
     return Duration.ofNanos(Math.max(0, interval.toNanos() - (clock.nanoTime() - sentNanos)));
   }
 
-  private void follow(long epoch, long sentNanos) {
+  private void applyResponse(long epoch, long sentNanos) {
     if (lease == null) {
       LOG.info("event=primary-began epoch={}", epoch);
       lease = new HeldLease(epoch, sentNanos, clock);
-      elected.accept(lease);
+      onElected.accept(lease);
     } else if (lease.epoch() == epoch) {
-      lease.renewed(sentNanos);
+      lease.recordRenewal(sentNanos);
     } else {
       endLease();
     }

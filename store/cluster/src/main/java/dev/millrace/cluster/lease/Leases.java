@@ -36,7 +36,7 @@ final class Leases {
   Leases(Catalog catalog, Clock clock) {
     this.catalog = catalog;
     this.clock = clock.paced();
-    catalog.query(new CatalogQuery.ListLeases()).forEach(lease -> note(lease, true));
+    catalog.query(new CatalogQuery.ListLeases()).forEach(lease -> markRenewed(lease, true));
   }
 
   Optional<Lease> find(String name) {
@@ -50,10 +50,11 @@ final class Leases {
 
   /// Whether the lease has a holder whose renewal is at most `grace` late.
   boolean inForce(String name, Duration grace) {
-    Held now = held.get(name);
-    return now != null
-        && now.lease().holder().isPresent()
-        && clock.nanoTime() - now.renewedNanos() < now.lease().length().plus(grace).toNanos();
+    Held current = held.get(name);
+    return current != null
+        && current.lease().holder().isPresent()
+        && clock.nanoTime() - current.renewedNanos()
+            < current.lease().length().plus(grace).toNanos();
   }
 
   /// Renews the lease if `holder` already holds it, or grants it with a new epoch if it isn't in
@@ -61,21 +62,21 @@ final class Leases {
   ///
   /// @return the lease, or empty if it is in force for another holder
   Optional<Lease> acquire(String name, String holder, Duration length) {
-    Held now = held.get(name);
-    if (now != null && inForce(name)) {
-      return now.lease().isHeldBy(holder) ? Optional.of(renew(name)) : Optional.empty();
+    Held current = held.get(name);
+    if (current != null && inForce(name)) {
+      return current.lease().isHeldBy(holder) ? Optional.of(renew(name)) : Optional.empty();
     }
     return Optional.of(assign(name, Optional.of(holder), length));
   }
 
   /// Renews an existing lease for its holder, even if it has lapsed.
   Lease renew(String name) {
-    Held now = Objects.requireNonNull(held.get(name));
-    if (!now.recorded()) {
-      return assign(name, now.lease().holder(), now.lease().length());
+    Held current = Objects.requireNonNull(held.get(name));
+    if (!current.recorded()) {
+      return assign(name, current.lease().holder(), current.lease().length());
     }
-    note(now.lease(), true);
-    return now.lease();
+    markRenewed(current.lease(), true);
+    return current.lease();
   }
 
   /// Changes the holder immediately. The current holder must already have stopped the work that the
@@ -88,14 +89,14 @@ final class Leases {
   Lease assign(String name, Optional<String> holder, Duration length, long floor) {
     long last = Math.max(floor, find(name).map(Lease::epoch).orElse(0L));
     Lease lease = new Lease(name, last + 1, holder, length);
-    note(lease, false);
+    markRenewed(lease, false);
     catalog.execute(new CatalogCommand.SetLease(lease));
-    note(lease, true);
+    markRenewed(lease, true);
     LOG.info("event=lease-set name={} epoch={} holder={}", name, lease.epoch(), holder.orElse("-"));
     return lease;
   }
 
-  private void note(Lease lease, boolean recorded) {
+  private void markRenewed(Lease lease, boolean recorded) {
     held.put(lease.name(), new Held(lease, clock.nanoTime(), recorded));
   }
 }

@@ -43,7 +43,7 @@ public final class MonitorController implements Registration {
   static final Duration REPORT_TIMEOUT = Duration.ofSeconds(5);
 
   /// A restart that has not led to a report after this time may be tried again.
-  static final Duration RESTART = Duration.ofSeconds(30);
+  static final Duration RESTART_TIMEOUT = Duration.ofSeconds(30);
 
   private final LeadershipTerm term;
   private final ClusterView view;
@@ -64,14 +64,17 @@ public final class MonitorController implements Registration {
     this.served =
         Registration.of(
             procedures.serve(
-                MonitorCalls.REPORT, (caller, report) -> report(confirmed(caller), report)),
+                MonitorCalls.REPORT,
+                (caller, report) -> report(confirmTermAndGetMachine(caller), report)),
             procedures.serve(
-                MonitorCalls.RESTART, (caller, machine) -> restart(confirmed(caller), machine)),
-            procedures.serve(MonitorCalls.LEAVE, (caller, _) -> leave(confirmed(caller))));
+                MonitorCalls.RESTART,
+                (caller, machine) -> restart(confirmTermAndGetMachine(caller), machine)),
+            procedures.serve(
+                MonitorCalls.LEAVE, (caller, _) -> leave(confirmTermAndGetMachine(caller))));
   }
 
   /// Confirms the leader's term, and returns the name of the caller's machine.
-  private String confirmed(NodeId caller) {
+  private String confirmTermAndGetMachine(NodeId caller) {
     term.confirm();
     return view.map()
         .member(caller)
@@ -83,18 +86,18 @@ public final class MonitorController implements Registration {
   }
 
   private synchronized List<MonitorStatus> report(String machine, MonitorCalls.Report report) {
-    String name = leaseOf(machine);
-    long presented = report.startedUnder();
+    String name = leaseName(machine);
+    long startEpoch = report.startedUnder();
     // The monitor may already hold the lease, if the response to its first report was lost.
-    if (presented != 0
+    if (startEpoch != 0
         && leases
             .find(name)
-            .filter(lease -> lease.epoch() == presented || lease.isHeldBy(machine))
+            .filter(lease -> lease.epoch() == startEpoch || lease.isHeldBy(machine))
             .isEmpty()) {
       throw new MillraceException(
           ErrorCode.STALE_EPOCH,
           "monitor of %s: it was started under lease %s, which has been replaced: see 'millrace monitors'"
-              .formatted(machine, presented));
+              .formatted(machine, startEpoch));
     }
     if (leases.acquire(name, machine, REPORT_TIMEOUT).isEmpty()) {
       leases.assign(name, Optional.of(machine), REPORT_TIMEOUT);
@@ -104,11 +107,11 @@ public final class MonitorController implements Registration {
   }
 
   private synchronized Lease restart(String sibling, String machine) {
-    String name = leaseOf(machine);
+    String name = leaseName(machine);
     return leases
         .find(name)
         .filter(lease -> lease.holder().isPresent() && !sibling.equals(machine))
-        .flatMap(_ -> leases.acquire(name, sibling, RESTART))
+        .flatMap(_ -> leases.acquire(name, sibling, RESTART_TIMEOUT))
         .orElseThrow(() ->
             new MillraceException(
                 ErrorCode.PRECONDITION_FAILED,
@@ -117,7 +120,7 @@ public final class MonitorController implements Registration {
   }
 
   private synchronized Done leave(String machine) {
-    leases.assign(leaseOf(machine), Optional.empty(), Duration.ZERO);
+    leases.assign(leaseName(machine), Optional.empty(), Duration.ZERO);
     tables.remove(machine);
     return Done.DONE;
   }
@@ -127,7 +130,7 @@ public final class MonitorController implements Registration {
     Map<String, MonitorStatus> monitors = new TreeMap<>();
     for (Member member : view.map().members()) {
       String machine = member.machine();
-      Optional<Lease> lease = leases.find(leaseOf(machine));
+      Optional<Lease> lease = leases.find(leaseName(machine));
       if (lease.isPresent()) {
         monitors.putIfAbsent(
             machine,
@@ -179,7 +182,7 @@ public final class MonitorController implements Registration {
     return problems;
   }
 
-  private static String leaseOf(String machine) {
+  private static String leaseName(String machine) {
     return "monitor/" + machine;
   }
 

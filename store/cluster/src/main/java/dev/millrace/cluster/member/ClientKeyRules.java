@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 /// Adds and revokes client keys, which are credentials for programs that use the ZeroMQ protocol.
 /// Each method returns an updated copy of the cluster's registry.
 final class ClientKeyRules {
-  static final int KEYS = 256;
+  static final int MAX_KEYS = 256;
 
   private static final Pattern NAME = Pattern.compile("[a-z][a-z0-9-]{0,31}");
 
@@ -34,11 +34,11 @@ final class ClientKeyRules {
           "invalid name: use up to 32 lowercase letters, digits and hyphens, starting with a letter");
     } else if (key.rights().isEmpty()) {
       throw invalid(key.name(), "it has no permissions: choose from read, write, work");
-    } else if (registry.clients().size() >= KEYS) {
+    } else if (registry.clients().size() >= MAX_KEYS) {
       throw new MillraceException(
           ErrorCode.LIMIT_HIT,
           "client key: the limit of "
-              + KEYS
+              + MAX_KEYS
               + " keys has been reached: revoke some with 'millrace clients revoke'");
     }
     return registry.withClients(

@@ -40,7 +40,7 @@ public final class ClockPoll implements Registration {
 
   private static final int MIN_VOTERS = 3;
   private static final Duration READ_EVERY = Duration.ofSeconds(3);
-  private static final Duration READ_WITHIN = Duration.ofSeconds(10);
+  private static final Duration READ_TIMEOUT = Duration.ofSeconds(10);
 
   /// How long a member's last reading counts if the member stops responding.
   private static final Duration VALID_FOR = Duration.ofMinutes(1);
@@ -89,7 +89,7 @@ public final class ClockPoll implements Registration {
   }
 
   private void read(NodeId voter) {
-    long millis = peers.call(voter, READ, Done.DONE, READ_WITHIN);
+    long millis = peers.call(voter, READ, Done.DONE, READ_TIMEOUT);
     responses.put(voter, new Response(millis, clock.nanoTime()));
   }
 

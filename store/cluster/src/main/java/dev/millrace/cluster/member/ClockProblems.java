@@ -24,18 +24,20 @@ public final class ClockProblems {
   ///
   /// @param ahead how far each node's clock is ahead of `leaderMillis`
   static List<Problem> of(Map<Member, Duration> ahead, long leaderMillis) {
-    Duration usual =
+    Duration majorityOffset =
         majorityOffset(
             ahead.values().stream()
                 .filter(it -> leaderMillis + it.toMillis() >= Clock.FIRST_PLAUSIBLE_MILLIS)
                 .toList());
     List<Problem> problems = new ArrayList<>();
-    ahead.forEach((member, own) -> {
-      if (!agree(own, usual)) {
+    ahead.forEach((member, offset) -> {
+      if (!agree(offset, majorityOffset)) {
         problems.add(
             new Problem(
                 "the clock of %s differs from those of the other nodes by %s s"
-                    .formatted(NodeProblems.describe(member), own.minus(usual).abs().toSeconds()),
+                    .formatted(
+                        NodeProblems.describe(member),
+                        offset.minus(majorityOffset).abs().toSeconds()),
                 "correct that clock, preferably with NTP, and check its battery; the node keeps working in the meantime",
                 false));
       }
@@ -59,7 +61,7 @@ public final class ClockProblems {
       problems.add(
           new Problem(
               "the clock was set back: it shows %s, and new files are dated %s"
-                  .formatted(text(now), text(latest)),
+                  .formatted(toWholeSeconds(now), toWholeSeconds(latest)),
               "if the clock is wrong, correct it and check its battery; if it is right, file dates will match it within a day",
               latest - now < NOTABLE_MILLIS));
     }
@@ -67,7 +69,7 @@ public final class ClockProblems {
       problems.add(
           new Problem(
               "the clock has jumped ahead, or the machine was off: it shows %s, but locks and expiry still use %s"
-                  .formatted(text(now), text(earliest)),
+                  .formatted(toWholeSeconds(now), toWholeSeconds(earliest)),
               "if the clock is wrong, correct it now: Millrace accepts the new time after at most a day",
               true));
     }
@@ -75,7 +77,7 @@ public final class ClockProblems {
       problems.add(
           new Problem(
               "some changes are dated as late as %s, because a clock was ahead"
-                  .formatted(text(peakMillis)),
+                  .formatted(toWholeSeconds(peakMillis)),
               datesGoBack
                   ? "those versions keep their dates, and new ones get the right date"
                   : "run 'millrace upgrade finish': until then, new files get that date, and locks that expire before it have no effect",
@@ -84,7 +86,7 @@ public final class ClockProblems {
     return problems;
   }
 
-  private static Instant text(long millis) {
+  private static Instant toWholeSeconds(long millis) {
     return Instant.ofEpochMilli(millis).truncatedTo(ChronoUnit.SECONDS);
   }
 

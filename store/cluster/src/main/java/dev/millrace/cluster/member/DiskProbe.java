@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /// regardless of where the node's other threads are stuck. Only one thread may call [#step]. The
 /// other methods are thread-safe, and never wait for a disk. See decision 192.
 public final class DiskProbe {
-  static final Duration HUNG = Duration.ofSeconds(5);
+  static final Duration HUNG_AFTER = Duration.ofSeconds(5);
 
   /// A disk is slow when [#ROUNDS] probes in a row take at least this long.
   private static final Duration SLOW = Duration.ofSeconds(1);
@@ -61,7 +61,7 @@ public final class DiskProbe {
       if (device(folder).filter(devices::add).isPresent()) {
         sync.accept(folder);
       }
-      worst = withRunning(worst);
+      worst = worseOfRunningProbeAnd(worst);
     }
     boolean slow = worst.delay().compareTo(SLOW) >= 0;
     slowRounds.updateAndGet(count -> slow ? count + 1 : 0);
@@ -69,7 +69,7 @@ public final class DiskProbe {
     running = null;
   }
 
-  private Sample withRunning(Sample known) {
+  private Sample worseOfRunningProbeAnd(Sample known) {
     Running now = running;
     Duration waited = Duration.ofNanos(now == null ? 0 : clock.nanoTime() - now.startNanos());
     return now != null && waited.compareTo(known.delay()) > 0
@@ -83,19 +83,19 @@ public final class DiskProbe {
     Running now = running;
     return now != null
         && now.folder().equals(folders.getFirst())
-        && clock.nanoTime() - now.startNanos() >= HUNG.toNanos();
+        && clock.nanoTime() - now.startNanos() >= HUNG_AFTER.toNanos();
   }
 
   public WriteLatency latency() {
-    Duration delay = withRunning(last).delay();
-    return new WriteLatency(delay, slowRounds.get() >= ROUNDS || delay.compareTo(HUNG) >= 0);
+    Duration delay = worseOfRunningProbeAnd(last).delay();
+    return new WriteLatency(delay, slowRounds.get() >= ROUNDS || delay.compareTo(HUNG_AFTER) >= 0);
   }
 
   /// Returns `slowDisks`, the slow disks reported by the volumes, plus the slowest probed folder if
   /// it is persistently slow.
   public Map<String, Duration> addTo(Map<String, Duration> slowDisks) {
     Map<String, Duration> all = new HashMap<>(slowDisks);
-    Sample worst = withRunning(last);
+    Sample worst = worseOfRunningProbeAnd(last);
     if (latency().lasting()) {
       all.put(worst.folder().toString(), worst.delay());
     }

@@ -15,7 +15,7 @@ import java.util.function.UnaryOperator;
 final class MembershipRules {
   /// The number of removed nodes that are remembered, so that they can be told of their removal if
   /// they return. Older ones are treated as unknown.
-  private static final int REMOVED_KEYS = 256;
+  private static final int MAX_REMOVED_KEYS = 256;
 
   private MembershipRules() {}
 
@@ -44,7 +44,7 @@ final class MembershipRules {
         registry.secrets(),
         rows,
         registry.tokens(),
-        keys.subList(Math.max(0, keys.size() - REMOVED_KEYS), keys.size()),
+        keys.subList(Math.max(0, keys.size() - MAX_REMOVED_KEYS), keys.size()),
         registry.masterKey(),
         registry.clients());
   }

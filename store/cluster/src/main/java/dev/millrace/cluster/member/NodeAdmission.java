@@ -58,9 +58,10 @@ record NodeAdmission(Identity from, Hello hello, Set<NodeId> running, long nowMi
     return !(hello.claim() instanceof Hello.Rejoin member && member.start().granted());
   }
 
-  private static boolean sharesPort(Addresses one, Addresses other) {
+  private static boolean sharesPort(Addresses one, Addresses lastStartDescription) {
     return !Collections.disjoint(
-        List.of(one.control(), one.data()), List.of(other.control(), other.data()));
+        List.of(one.control(), one.data()),
+        List.of(lastStartDescription.control(), lastStartDescription.data()));
   }
 
   /// Returns the registry with the node admitted, or throws the reason for refusing it.
@@ -101,8 +102,9 @@ record NodeAdmission(Identity from, Hello hello, Set<NodeId> running, long nowMi
     Registry.StoredToken token = TokenRules.check(registry, join, nowMillis);
     checkClock();
     if (registry.members().stream()
-        .anyMatch(
-            other -> other.id().equals(from.node()) || other.curveKey().equals(from.curveKey()))) {
+        .anyMatch(lastStartDescription ->
+            lastStartDescription.id().equals(from.node())
+                || lastStartDescription.curveKey().equals(from.curveKey()))) {
       throw refusal(
           ErrorCode.HOME_IN_USE, "another member has its id or its key: join with an empty home");
     }
@@ -118,7 +120,7 @@ record NodeAdmission(Identity from, Hello hello, Set<NodeId> running, long nowMi
             Standing.SERVING,
             Liveness.JOINING,
             hello.tlsKey());
-    return enter(TokenRules.use(registry, token), new Row(member, Bytes.EMPTY, nowMillis));
+    return register(TokenRules.use(registry, token), new Row(member, Bytes.EMPTY, nowMillis));
   }
 
   /// Approves the start of an existing member, and decides its generation. A repeated request for
@@ -127,7 +129,7 @@ record NodeAdmission(Identity from, Hello hello, Set<NodeId> running, long nowMi
   /// increased, or the data directory is an old copy.
   private Registry grant(Registry registry, Row row, NodeStart start) {
     Member known = row.member();
-    String other =
+    String lastStartDescription =
         known.addresses().control()
             + " at "
             + Instant.ofEpochMilli(row.startedMillis()).truncatedTo(ChronoUnit.SECONDS);
@@ -135,11 +137,11 @@ record NodeAdmission(Identity from, Hello hello, Set<NodeId> running, long nowMi
       throw refusal(
           ErrorCode.HOME_IN_USE,
           "this home is a copy, and the node is running (started on %s): join with a token and an empty home"
-              .formatted(other));
+              .formatted(lastStartDescription));
     }
-    boolean again = start.nonce().equals(row.nonce());
+    boolean isSameStart = start.nonce().equals(row.nonce());
     int generation;
-    if (again) {
+    if (isSameStart) {
       generation = known.generation();
     } else if (row.nonce().length() == 0 && !start.granted()) {
       generation = Math.max(start.generation(), known.generation() + 1);
@@ -150,7 +152,7 @@ record NodeAdmission(Identity from, Hello hello, Set<NodeId> running, long nowMi
       throw refusal(
           ErrorCode.HOME_IN_USE,
           "this home is an older copy (the node was last started on %s): start the newest home, or run 'millrace remove %s --lost' and join with an empty one"
-              .formatted(other, known.id().brief()));
+              .formatted(lastStartDescription, known.id().brief()));
     }
     Map<String, String> labels = new HashMap<>(known.labels());
     labels.putAll(hello.labels());
@@ -165,10 +167,11 @@ record NodeAdmission(Identity from, Hello hello, Set<NodeId> running, long nowMi
             known.standing(),
             known.liveness(),
             known.tlsKey());
-    return enter(registry, new Row(member, start.nonce(), again ? row.startedMillis() : nowMillis));
+    return register(
+        registry, new Row(member, start.nonce(), isSameStart ? row.startedMillis() : nowMillis));
   }
 
-  private Registry enter(Registry registry, Row row) {
+  private Registry register(Registry registry, Row row) {
     checkFormat();
     Registry next = registry.with(row);
     if (isStarting(hello)) {
@@ -202,17 +205,20 @@ record NodeAdmission(Identity from, Hello hello, Set<NodeId> running, long nowMi
   }
 
   private void checkAddress(List<Member> members) {
-    for (Member other : members) {
-      if (running.contains(other.id())) {
+    for (Member lastStartDescription : members) {
+      if (running.contains(lastStartDescription.id())) {
         throw refusal(
             ErrorCode.CONFIGURATION,
             "node %s is running at its address %s: choose another address with --listen, or other ports"
-                .formatted(other.id().brief(), other.addresses().control()));
+                .formatted(
+                    lastStartDescription.id().brief(), lastStartDescription.addresses().control()));
       }
     }
     if (isLoopback(hello.addresses())
         && members.stream()
-            .noneMatch(other -> other.has(Role.MASTER) && isLoopback(other.addresses()))) {
+            .noneMatch(lastStartDescription ->
+                lastStartDescription.has(Role.MASTER)
+                    && isLoopback(lastStartDescription.addresses()))) {
       throw refusal(
           ErrorCode.CONFIGURATION,
           "other machines can't reach it at %s: specify its network address with --listen"
@@ -225,15 +231,17 @@ record NodeAdmission(Identity from, Hello hello, Set<NodeId> running, long nowMi
   }
 
   private void checkSize(Member member, List<Member> all) {
-    if (SignedMap.entry(member).length() > SignedMap.ENTRY_BYTES) {
+    if (SignedMap.entry(member).length() > SignedMap.MAX_ENTRY_BYTES) {
       throw refusal(
           ErrorCode.TOO_LARGE,
           "its labels make its entry in the map larger than %s: shorten them"
-              .formatted(ByteUnits.format(SignedMap.ENTRY_BYTES)));
+              .formatted(ByteUnits.format(SignedMap.MAX_ENTRY_BYTES)));
     }
-    if (all.size() > SignedMap.MEMBERS
-        || all.stream().mapToInt(other -> SignedMap.entry(other).length()).sum()
-            > SignedMap.MAP_BYTES) {
+    if (all.size() > SignedMap.MAX_MEMBERS
+        || all.stream()
+                .mapToInt(lastStartDescription -> SignedMap.entry(lastStartDescription).length())
+                .sum()
+            > SignedMap.MAX_MAP_BYTES) {
       throw refusal(
           ErrorCode.TOO_LARGE,
           "the cluster map is full: remove nodes that are gone, or shorten labels");

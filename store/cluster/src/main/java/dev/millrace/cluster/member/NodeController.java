@@ -75,7 +75,7 @@ public final class NodeController
   private final NodeId self;
   private final Clock clock;
   private final NodeWatch watch;
-  private final Wakeup written = new Wakeup();
+  private final Wakeup writeStarted = new Wakeup();
   private final Registration parts;
 
   /// The registry that the published map reflects. Written under this object's lock.
@@ -106,16 +106,16 @@ public final class NodeController
     this.clock = duties.clock();
     this.watch = new NodeWatch(term, self, sessionListener, lostAfter, clock);
     StoredRegistry stored = registryOfLineage(term, membership, clock);
-    this.registry = read(stored);
+    this.registry = decode(stored);
     this.revision = stored.revision();
-    watch.show(registry, revision);
+    watch.publishRegistry(registry, revision);
     this.parts =
         Registration.of(
             sessionListener.lead(new Admissions()),
             watch,
             duties.start(Duty.MAP_VERSION, sessionListener::announce),
             duties.start(Duty.NODES, watch::step),
-            duties.start(Duty.REGISTRY, this::settle));
+            duties.start(Duty.REGISTRY, this::resolveUncertainWrite));
   }
 
   /// Reads the registry from the catalog. If the cluster has just been founded, or its catalog
@@ -125,7 +125,7 @@ public final class NodeController
     SessionListener sessionListener = membership.sessionListener();
     SignedMap.Notice own = sessionListener.notice();
     StoredRegistry stored = term.catalog().query(new CatalogQuery.GetRegistry());
-    Registry old = read(stored);
+    Registry old = decode(stored);
     if (stored.revision() > 0 && old.lineage() == term.lineage()) {
       return stored;
     }
@@ -141,32 +141,32 @@ public final class NodeController
                 sessionListener.secrets(),
                 clock.currentMillis())
             .withMasterKey(membership.newestKey(old.masterKey()));
-    StoredRegistry next = write(first, Math.max(own.revision(), stored.revision()) + 1);
+    StoredRegistry next = encode(first, Math.max(own.revision(), stored.revision()) + 1);
     term.catalog().execute(new CatalogCommand.SetRegistry(stored.revision(), next));
     return next;
   }
 
-  private static Registry read(StoredRegistry stored) {
+  private static Registry decode(StoredRegistry stored) {
     return Registry.CODEC.read(stored.content().toArray());
   }
 
-  private static StoredRegistry write(Registry registry, long revision) {
+  private static StoredRegistry encode(Registry registry, long revision) {
     return new StoredRegistry(revision, Bytes.copyOf(Registry.CODEC.write(registry)));
   }
 
   private synchronized Registry change(UnaryOperator<Registry> rule) {
-    show(callCatalog(() -> term.catalog().query(new CatalogQuery.GetRegistry())));
+    publishIfChanged(callCatalog(() -> term.catalog().query(new CatalogQuery.GetRegistry())));
     Registry changed = rule.apply(registry);
     // Write even an unchanged registry if the last write is in doubt: the new revision stops that
     // write from being executed later.
     if (inDoubt || !changed.equals(registry)) {
       CatalogCommand.SetRegistry command =
-          new CatalogCommand.SetRegistry(revision, write(changed, revision + 1));
+          new CatalogCommand.SetRegistry(revision, encode(changed, revision + 1));
       inDoubt = true;
-      written.signal();
+      writeStarted.signal();
       callCatalog(() -> term.catalog().execute(command));
       inDoubt = false;
-      show(command.next());
+      publishIfChanged(command.next());
     }
     return registry;
   }
@@ -184,16 +184,16 @@ public final class NodeController
   }
 
   @GuardedBy("this")
-  private void show(StoredRegistry stored) {
+  private void publishIfChanged(StoredRegistry stored) {
     if (stored.revision() != revision) {
       revision = stored.revision();
-      registry = read(stored);
-      watch.show(registry, revision);
+      registry = decode(stored);
+      watch.publishRegistry(registry, revision);
     }
   }
 
-  private synchronized void settle() {
-    DutyRun.idleUntil(written);
+  private synchronized void resolveUncertainWrite() {
+    DutyRun.idleUntil(writeStarted);
     if (inDoubt) {
       change(UnaryOperator.identity());
     }
@@ -223,7 +223,7 @@ public final class NodeController
   @Override
   public void setRoles(NodeId node, Set<Role> roles) {
     if (!roles.contains(Role.MASTER)) {
-      requireOther(node);
+      requireNotSelf(node);
     }
     change(old -> MembershipRules.change(old, node, member -> member.withRoles(roles)));
     LOG.info("event=node-roles node={} roles=\"{}\"", node, new TreeSet<>(roles));
@@ -231,12 +231,12 @@ public final class NodeController
 
   @Override
   public void remove(NodeId node) {
-    requireOther(node);
+    requireNotSelf(node);
     change(old -> MembershipRules.remove(old, node));
     LOG.info("event=node-removed node={}", node);
   }
 
-  private void requireOther(NodeId node) {
+  private void requireNotSelf(NodeId node) {
     if (node.equals(self)) {
       throw new MillraceException(
           ErrorCode.PRECONDITION_FAILED,

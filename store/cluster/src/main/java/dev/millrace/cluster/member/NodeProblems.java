@@ -24,7 +24,7 @@ final class NodeProblems {
           false);
 
   /// The time allowed between a node's joining and its first start.
-  private static final Duration JOINING_TAKES = Duration.ofMinutes(1);
+  private static final Duration JOIN_GRACE_PERIOD = Duration.ofMinutes(1);
 
   private NodeProblems() {}
 
@@ -52,7 +52,7 @@ final class NodeProblems {
                   "wait a few seconds, then see 'millrace nodes'",
                   false));
       case JOINING -> {
-        if (status.contact().age().compareTo(JOINING_TAKES) > 0) {
+        if (status.contact().age().compareTo(JOIN_GRACE_PERIOD) > 0) {
           problems.add(
               new Problem(node + " has joined, but has never started", startOrRemove, false));
         }
@@ -67,7 +67,7 @@ final class NodeProblems {
         }
         new TreeMap<>(local.slowDisks())
             .forEach((path, delay) -> problems.add(slowDisk(node, path, delay)));
-        local.slowLine().ifPresent(rate -> problems.add(slowLine(node, rate, local.isVerySlow())));
+        local.slowLine().ifPresent(rate -> problems.add(slowLink(node, rate, local.isVerySlow())));
         local
             .fuseRefusal()
             .ifPresent(why -> problems.add(LocalProblems.unencryptedInputs(node, why)));
@@ -96,29 +96,29 @@ final class NodeProblems {
         "disk %s of %s takes %s s or more for a single read or write"
             .formatted(path, node, delay.toSeconds()),
         "check that disk, its cable and the kernel's log; to replace the machine, see 'Adding and retiring PCs' in docs/cluster.md",
-        delay.compareTo(DiskProbe.HUNG) < 0);
+        delay.compareTo(DiskProbe.HUNG_AFTER) < 0);
   }
 
-  private static Problem slowLine(String node, long bytesPerSecond, boolean crawls) {
+  private static Problem slowLink(String node, long bytesPerSecond, boolean avoidedByWrites) {
     return new Problem(
         "%s has a slow network link: only %s kbit/s to or from the other nodes"
             .formatted(node, bytesPerSecond * Byte.SIZE / 1000),
         "check that machine's cable or Wi-Fi; until then, "
-            + (crawls
+            + (avoidedByWrites
                 ? "writes avoid it where possible, and its copies are added later"
                 : "it slows down every write that involves it"),
-        !crawls);
+        !avoidedByWrites);
   }
 
   /// Returns one problem for each node that no other node can reach, and one for each remaining
   /// pair that can't communicate.
   static List<Problem> of(Partitions partitions, List<Member> all) {
     List<Problem> problems = new ArrayList<>();
-    List<NodeId> open =
+    List<NodeId> liveNodes =
         all.stream().filter(one -> one.liveness() == Liveness.OPEN).map(Member::id).toList();
     List<Member> members = new ArrayList<>();
     for (Member member : all) {
-      if (partitions.isolates(member.id(), open)) {
+      if (partitions.isolates(member.id(), liveNodes)) {
         problems.add(
             new Problem(
                 describe(member)

@@ -48,7 +48,7 @@ final class NodeTable {
   /// The time in which two heartbeats have been missed.
   private static final long HEARTBEAT_OVERDUE_NANOS = Duration.ofMillis(500).toNanos();
 
-  private static final Duration RECENT = Duration.ofSeconds(30);
+  private static final Duration SILENCE_MEMORY = Duration.ofSeconds(30);
 
   private static final class Entry {
     final RecentMaximum silences;
@@ -58,16 +58,16 @@ final class NodeTable {
     long silenceNanos;
 
     /// Whether the node has had a session with the leader since it was last restarted or lost.
-    boolean present;
+    boolean hasSession;
 
     long heartbeatNanos;
     long responseNanos;
     long lostNanos;
 
     Entry(Liveness liveness, long now) {
-      this.silences = new RecentMaximum(RECENT, now);
+      this.silences = new RecentMaximum(SILENCE_MEMORY, now);
       this.liveness = liveness;
-      this.present = liveness == Liveness.OPEN;
+      this.hasSession = liveness == Liveness.OPEN;
       this.heartbeatNanos = now;
       this.responseNanos = now;
     }
@@ -98,7 +98,7 @@ final class NodeTable {
     change(
         node,
         entry -> {
-          entry.present = false;
+          entry.hasSession = false;
           entry.silenceNanos = 0;
           entry.liveness = entry.liveness == Liveness.OPEN ? Liveness.SUSPECT : entry.liveness;
         });
@@ -113,7 +113,7 @@ final class NodeTable {
     change(
         node,
         entry -> {
-          entry.present = true;
+          entry.hasSession = true;
           entry.responseNanos = time;
         });
   }
@@ -139,7 +139,7 @@ final class NodeTable {
         entry.liveness = next;
         changes.put(node, next);
         if (next == Liveness.LOST) {
-          entry.present = false;
+          entry.hasSession = false;
           entry.silenceNanos = 0;
           entry.lostNanos = time;
         }
@@ -149,7 +149,7 @@ final class NodeTable {
   }
 
   private Liveness computeLiveness(Entry entry) {
-    if (!entry.present && entry.liveness != Liveness.SUSPECT) {
+    if (!entry.hasSession && entry.liveness != Liveness.SUSPECT) {
       return entry.liveness;
     }
     long silence =
@@ -164,9 +164,9 @@ final class NodeTable {
     if (silence < entry.silenceNanos) {
       entry.silences.add(time, entry.silenceNanos);
     }
-    entry.silenceNanos = entry.present ? silence : 0;
-    long usual = Math.min(2 * entry.silences.nanos(time), lostAfterNanos / 2);
-    return entry.present && silence < Math.max(SUSPECT_AFTER.toNanos(), usual)
+    entry.silenceNanos = entry.hasSession ? silence : 0;
+    long toleratedSilenceNanos = Math.min(2 * entry.silences.nanos(time), lostAfterNanos / 2);
+    return entry.hasSession && silence < Math.max(SUSPECT_AFTER.toNanos(), toleratedSilenceNanos)
         ? Liveness.OPEN
         : Liveness.SUSPECT;
   }

@@ -52,7 +52,7 @@ final class NodeWatch implements Registration {
   /// map.
   private static final long URGENT_PROBE_EVERY_NANOS = Duration.ofMillis(150).toNanos();
 
-  private static final Duration PROBE_WITHIN = Duration.ofSeconds(3);
+  private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(3);
   private static final Logger LOG = LoggerFactory.getLogger(NodeWatch.class);
 
   /// The latest information received from a node.
@@ -62,7 +62,7 @@ final class NodeWatch implements Registration {
     volatile Duration roundTrip = Duration.ZERO;
     volatile Duration clockAhead = Duration.ZERO;
     volatile LocalProblems localProblems = LocalProblems.NONE;
-    volatile int busy;
+    volatile int activeRequests;
     volatile long mapEpoch;
 
     // The time and map epoch of the last probe.
@@ -71,9 +71,9 @@ final class NodeWatch implements Registration {
 
     /// Whether the leader opens a connection to the node, rather than waiting for it to connect. It
     /// stays set for the whole term, because requests may be in flight on that connection.
-    volatile boolean summoned;
+    volatile boolean leaderConnects;
 
-    void said(Ready said) {
+    void recordReady(Ready said) {
       ready = said;
       usage = said.usage();
     }
@@ -93,7 +93,7 @@ final class NodeWatch implements Registration {
   private volatile SignedMap.Notice notice;
 
   /// The network partitions that probes report to the nodes, computed once per step.
-  private volatile Partitions told = Partitions.NONE;
+  private volatile Partitions knownPartitions = Partitions.NONE;
 
   /// The map's epoch. Its upper half starts as the term, so that it increases from one leader to
   /// the next.
@@ -122,14 +122,15 @@ final class NodeWatch implements Registration {
   }
 
   /// Publishes the members of a new registry.
-  void show(Registry registry, long revision) {
+  void publishRegistry(Registry registry, long revision) {
     List<Member> members = registry.members();
     Set<NodeId> ids = members.stream().map(Member::id).collect(Collectors.toSet());
     synchronized (this) {
       table.retain(ids);
       reports.keySet().retainAll(ids);
       members.forEach(this::track);
-      draw(members, revision, TokenRules.joinUntilMillis(registry), registry.masterKey().number());
+      rebuildMap(
+          members, revision, TokenRules.joinUntilMillis(registry), registry.masterKey().number());
     }
     sessionListener.publish(notice);
   }
@@ -138,7 +139,7 @@ final class NodeWatch implements Registration {
     Optional<Member> before = notice.map().member(member.id());
     Optional<Ready> session = sessionListener.session(member);
     if (reports.putIfAbsent(member.id(), new LastReport()) == null) {
-      session.ifPresent(of(member.id())::said);
+      session.ifPresent(heardFrom(member.id())::recordReady);
       boolean open =
           session.isPresent() && before.filter(old -> old.liveness() == Liveness.OPEN).isPresent();
       Liveness absent = member.generation() == 0 ? Liveness.JOINING : Liveness.SUSPECT;
@@ -149,7 +150,8 @@ final class NodeWatch implements Registration {
   }
 
   @GuardedBy("this")
-  private void draw(List<Member> members, long revision, long joinUntilMillis, int masterKey) {
+  private void rebuildMap(
+      List<Member> members, long revision, long joinUntilMillis, int masterKey) {
     List<Member> judged = new ArrayList<>();
     for (Member member : members) {
       judged.add(member.with(table.liveness(member.id())));
@@ -161,7 +163,7 @@ final class NodeWatch implements Registration {
   }
 
   /// Returns a node's record. For a node that was just removed, returns a throwaway record.
-  private LastReport of(NodeId node) {
+  private LastReport heardFrom(NodeId node) {
     return Objects.requireNonNullElseGet(reports.get(node), LastReport::new);
   }
 
@@ -171,7 +173,7 @@ final class NodeWatch implements Registration {
     synchronized (this) {
       changes = table.step(clock.paced().nanoTime());
       if (!changes.isEmpty()) {
-        draw(
+        rebuildMap(
             notice.map().members(),
             notice.revision(),
             notice.joinUntilMillis(),
@@ -189,18 +191,18 @@ final class NodeWatch implements Registration {
       sessionListener.publish(last);
     }
     ClusterMap map = last.map();
-    told = partitions();
+    knownPartitions = partitions();
     for (Member member : map.members()) {
       if (isProbeDue(member, map.epoch())) {
         probes.start(member.id(), () -> probe(member, MapVersion.of(map)));
       }
     }
     sessionListener.keepConnectedTo(
-        map.members().stream().filter(member -> of(member.id()).summoned).toList());
+        map.members().stream().filter(member -> heardFrom(member.id()).leaderConnects).toList());
   }
 
   private synchronized boolean isProbeDue(Member member, long mapEpoch) {
-    LastReport node = of(member.id());
+    LastReport node = heardFrom(member.id());
     boolean urgent =
         member.liveness() != Liveness.LOST
             && (table.heartbeatIsOverdue(member.id()) || node.mapEpoch != mapEpoch);
@@ -210,22 +212,22 @@ final class NodeWatch implements Registration {
   }
 
   private void probe(Member member, MapVersion map) {
-    LastReport node = of(member.id());
+    LastReport node = heardFrom(member.id());
     node.probedEpoch = map.epoch();
     node.probedNanos = clock.nanoTime();
     Probe.Report report;
     try {
-      report = sessionListener.probe(member, map, told, PROBE_WITHIN);
+      report = sessionListener.probe(member, map, knownPartitions, PROBE_TIMEOUT);
     } catch (MillraceException e) {
       if (node.ready == null && member.liveness() != Liveness.JOINING) {
-        node.summoned = true; // It hasn't connected in this term.
+        node.leaderConnects = true; // It hasn't connected in this term.
       }
       throw e;
     }
     if (report.generation() == member.generation() && sessionListener.session(member).isPresent()) {
       node.usage = report.usage();
       node.localProblems = report.localProblems();
-      node.busy = report.busy();
+      node.activeRequests = report.busy();
       node.clockAhead = Duration.ofMillis(report.clockMillis()).minusMillis(clock.currentMillis());
       synchronized (this) {
         table.recordResponse(member.id());
@@ -241,7 +243,7 @@ final class NodeWatch implements Registration {
     try {
       return sessionListener.session(member).isPresent()
           && sessionListener
-                  .probe(member, MapVersion.of(notice.map()), told, PROBE_WITHIN)
+                  .probe(member, MapVersion.of(notice.map()), knownPartitions, PROBE_TIMEOUT)
                   .generation()
               > 0;
     } catch (MillraceException _) {
@@ -250,15 +252,15 @@ final class NodeWatch implements Registration {
   }
 
   synchronized void opened(NodeId node, Ready ready) {
-    of(node).said(ready);
-    of(node).localProblems = LocalProblems.NONE;
+    heardFrom(node).recordReady(ready);
+    heardFrom(node).localProblems = LocalProblems.NONE;
     table.recordResponse(node);
     table.onHeartbeat(node); // Don't count its first heartbeat as overdue.
   }
 
   synchronized void onHeartbeat(NodeId id, Heartbeat.Ping ping) {
-    LastReport node = of(id);
-    node.busy = ping.load().requests();
+    LastReport node = heardFrom(id);
+    node.activeRequests = ping.load().requests();
     node.mapEpoch = ping.load().mapEpoch();
     node.roundTrip = Duration.of(ping.roundTripMicros(), ChronoUnit.MICROS);
     table.onHeartbeat(id);
@@ -270,21 +272,21 @@ final class NodeWatch implements Registration {
 
   List<NodeStatus> statuses() {
     Partitions cuts = partitions();
-    List<NodeId> open = open().stream().map(Member::id).toList();
+    List<NodeId> open = liveMembers().stream().map(Member::id).toList();
     return map().members().stream()
         .map(member -> status(member, cuts.isolates(member.id(), open)))
         .toList();
   }
 
-  private synchronized NodeStatus status(Member member, boolean badLine) {
-    LastReport node = of(member.id());
+  private synchronized NodeStatus status(Member member, boolean isolated) {
+    LastReport node = heardFrom(member.id());
     NodeStatus.Contact contact =
         new NodeStatus.Contact(
             table.age(member.id()),
             !table.respondsOnlyToProbes(member.id()),
             node.roundTrip,
-            node.busy,
-            badLine);
+            node.activeRequests,
+            isolated);
     Ready ready = node.ready;
     return ready == null
         ? new NodeStatus(member, 0, "", 0, contact, node.usage, Equipment.UNKNOWN)
@@ -301,23 +303,23 @@ final class NodeWatch implements Registration {
   /// Returns how far each live node's clock was ahead of this node's at its last response.
   Map<Member, Duration> clocksAhead() {
     Map<Member, Duration> clocks = new LinkedHashMap<>();
-    open().forEach(member -> clocks.put(member, of(member.id()).clockAhead));
+    liveMembers().forEach(member -> clocks.put(member, heardFrom(member.id()).clockAhead));
     return clocks;
   }
 
-  private List<Member> open() {
+  private List<Member> liveMembers() {
     return map().members().stream().filter(member -> member.liveness() == Liveness.OPEN).toList();
   }
 
   LocalProblems localProblems(NodeId node) {
-    return of(node).localProblems;
+    return heardFrom(node).localProblems;
   }
 
   Partitions partitions() {
-    List<NodeId> open = open().stream().map(Member::id).toList();
+    List<NodeId> open = liveMembers().stream().map(Member::id).toList();
     Map<NodeId, Set<NodeId>> cuts = new HashMap<>();
     for (NodeId node : open) {
-      of(node).localProblems.unreachable().stream()
+      heardFrom(node).localProblems.unreachable().stream()
           .filter(open::contains)
           .forEach(other -> cuts.computeIfAbsent(node, _ -> new HashSet<>()).add(other));
     }

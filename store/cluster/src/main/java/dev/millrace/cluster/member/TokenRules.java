@@ -25,7 +25,7 @@ final class TokenRules {
   private static final int MAX_TOKENS = 1024;
 
   /// How long after a token expires its holder can still connect and be told that it has expired.
-  private static final long EXPLAINED_MILLIS = Duration.ofHours(1).toMillis();
+  private static final long EXPIRED_TOKEN_KEPT_MILLIS = Duration.ofHours(1).toMillis();
 
   private TokenRules() {}
 
@@ -40,7 +40,7 @@ final class TokenRules {
     tokens.removeIf(token ->
         full
             ? !isUsable(token, nowMillis)
-            : token.info().expiresMillis() + EXPLAINED_MILLIS < nowMillis);
+            : token.info().expiresMillis() + EXPIRED_TOKEN_KEPT_MILLIS < nowMillis);
     if (tokens.size() >= MAX_TOKENS) {
       throw new MillraceException(
           ErrorCode.LIMIT_HIT,
@@ -77,7 +77,7 @@ final class TokenRules {
   /// The time until which nodes that are not members may connect to the masters.
   static long joinUntilMillis(Registry registry) {
     return registry.tokens().stream()
-        .mapToLong(token -> token.info().expiresMillis() + EXPLAINED_MILLIS)
+        .mapToLong(token -> token.info().expiresMillis() + EXPIRED_TOKEN_KEPT_MILLIS)
         .max()
         .orElse(0);
   }
@@ -107,9 +107,9 @@ final class TokenRules {
         find(registry, join.tokenId())
             .filter(known -> MessageDigest.isEqual(known.secretHash().toArray(), hash))
             .orElseThrow(() -> refusal("the cluster doesn't recognise it"));
-    Optional<String> flaw = rejectionReason(token, nowMillis);
-    if (flaw.isPresent()) {
-      throw refusal(flaw.get());
+    Optional<String> unusableReason = rejectionReason(token, nowMillis);
+    if (unusableReason.isPresent()) {
+      throw refusal(unusableReason.get());
     }
     if (!token.info().roles().containsAll(join.roles())) {
       String roles =

@@ -20,29 +20,32 @@ import java.util.stream.Collectors;
 /// reaches all nodes at once. A node that already holds the chunk doesn't cache the part.
 final class PartPlacement {
   /// The maximum number of parts of one file that are spread, which covers its first 4 GiB.
-  static final int FILE_PARTS = 4096;
+  static final int MAX_PARTS_PER_FILE = 4096;
 
   private PartPlacement() {}
 
   /// Returns the parts that each node should cache, with the nodes to fetch them from.
   static Map<NodeId, List<Located>> place(
       List<Extent> extents, List<Volume> volumes, List<NodeId> nodes) {
-    Map<VolumeId, Volume> rows = volumes.stream().collect(Collectors.toMap(Volume::id, row -> row));
+    Map<VolumeId, Volume> volumesById =
+        volumes.stream().collect(Collectors.toMap(Volume::id, volume -> volume));
     Map<NodeId, List<Located>> placed = new HashMap<>();
     // Vary the starting node, so that small files don't all begin on the same one.
     int first = extents.isEmpty() ? 0 : extents.getFirst().chunk().hashCode();
-    int turn = 0;
+    int partIndex = 0;
     for (Extent extent : extents) {
-      Volume row = rows.get(extent.chunk().volume());
-      if (row == null || row.striped() || nodes.isEmpty()) {
+      Volume volume = volumesById.get(extent.chunk().volume());
+      if (volume == null || volume.striped() || nodes.isEmpty()) {
         continue; // Skip erasure-coded chunks, which are already spread over many nodes.
       }
       int frames = EncryptedChunk.frameCount(extent.lengthBytes());
-      for (int frame = 0; frame < frames && turn < FILE_PARTS; frame += PartCalls.FRAMES) {
-        NodeId node = nodes.get(Math.floorMod((long) first + turn++, nodes.size()));
-        if (!row.members().contains(node)) {
-          List<NodeId> sources = new ArrayList<>(row.members());
-          Collections.rotate(sources, turn);
+      for (int frame = 0;
+          frame < frames && partIndex < MAX_PARTS_PER_FILE;
+          frame += PartCalls.FRAMES) {
+        NodeId node = nodes.get(Math.floorMod((long) first + partIndex++, nodes.size()));
+        if (!volume.members().contains(node)) {
+          List<NodeId> sources = new ArrayList<>(volume.members());
+          Collections.rotate(sources, partIndex);
           Part part = new Part(extent.chunk(), frame, Math.min(PartCalls.FRAMES, frames - frame));
           placed.computeIfAbsent(node, _ -> new ArrayList<>()).add(new Located(part, sources));
         }

@@ -60,12 +60,12 @@ public final class PopularFiles {
   public static final Duration RENEWAL = Duration.ofSeconds(5);
 
   private static final Duration ORDER_TIMEOUT = Duration.ofSeconds(2);
-  private static final int POPULAR_REQUESTS = 2;
-  private static final int COUNTED_FILES = 10_000;
-  private static final int SPREAD_FILES = 64;
+  private static final int MIN_DOWNLOADS_TO_SPREAD = 2;
+  private static final int MAX_COUNTED_FILES = 10_000;
+  private static final int MAX_SPREAD_FILES = 64;
 
   /// The limit on the total number of cached parts. No more files are spread once it is reached.
-  private static final int ALL_PARTS = 16_384;
+  private static final int MAX_CACHED_PARTS = 16_384;
 
   private static final int ORDERS_AT_A_TIME = 32;
 
@@ -87,10 +87,10 @@ public final class PopularFiles {
 
   /// The parts that each node last reported as cached. There is an entry for every node that may
   /// have parts.
-  private final Map<NodeId, Set<Part>> held = new ConcurrentHashMap<>();
+  private final Map<NodeId, Set<Part>> cachedParts = new ConcurrentHashMap<>();
 
   /// The nodes whose last order failed. They aren't contacted again until the next renewal.
-  private final Set<NodeId> resting = ConcurrentHashMap.newKeySet();
+  private final Set<NodeId> failedNodes = ConcurrentHashMap.newKeySet();
 
   private final Wakeup becamePopular = new Wakeup();
   private long renewedNanos;
@@ -121,14 +121,15 @@ public final class PopularFiles {
   private Spread response(Request request) {
     long requests = count(request);
     List<Located> cached = new ArrayList<>();
-    List<NodeId> open = openNodes();
+    List<NodeId> open = liveStorageNodes();
     placed
         .getOrDefault(request.version(), Map.of())
         .forEach((node, parts) -> {
-          Set<Part> there = open.contains(node) ? held.getOrDefault(node, Set.of()) : Set.of();
+          Set<Part> cachedOnNode =
+              open.contains(node) ? cachedParts.getOrDefault(node, Set.of()) : Set.of();
           parts.stream()
               .map(Located::part)
-              .filter(there::contains)
+              .filter(cachedOnNode::contains)
               .forEach(part -> cached.add(new Located(part, List.of(node))));
         });
     return new Spread(requests, cached);
@@ -139,10 +140,10 @@ public final class PopularFiles {
     long requests = before == null ? 0 : before.requests();
     if (request.counts()) {
       requestCounts.putLast(request.version(), new RequestCount(++requests, clock.nanoTime()));
-      if (requestCounts.size() > COUNTED_FILES) {
+      if (requestCounts.size() > MAX_COUNTED_FILES) {
         requestCounts.pollFirstEntry();
       }
-      if (requests == POPULAR_REQUESTS) {
+      if (requests == MIN_DOWNLOADS_TO_SPREAD) {
         changed.set(true);
         becamePopular.signal();
       }
@@ -156,8 +157,8 @@ public final class PopularFiles {
         .values()
         .removeIf(one -> clock.nanoTime() - one.lastNanos() > IDLE_TIMEOUT.toNanos());
     return requestCounts.reversed().entrySet().stream()
-        .filter(entry -> entry.getValue().requests() >= POPULAR_REQUESTS)
-        .limit(SPREAD_FILES)
+        .filter(entry -> entry.getValue().requests() >= MIN_DOWNLOADS_TO_SPREAD)
+        .limit(MAX_SPREAD_FILES)
         .map(Map.Entry::getKey)
         .toList();
   }
@@ -171,41 +172,41 @@ public final class PopularFiles {
     boolean due = changed.getAndSet(false) || clock.nanoTime() - renewedNanos >= RENEWAL.toNanos();
     if (due) {
       renewedNanos = clock.nanoTime();
-      resting.clear();
+      failedNodes.clear();
       place();
     }
-    Map<NodeId, List<Located>> wanted = new HashMap<>();
-    held.keySet().forEach(node -> wanted.put(node, new ArrayList<>()));
+    Map<NodeId, List<Located>> assignedParts = new HashMap<>();
+    cachedParts.keySet().forEach(node -> assignedParts.put(node, new ArrayList<>()));
     placed
         .values()
         .forEach(file ->
             file.forEach((node, parts) ->
-                wanted.computeIfAbsent(node, _ -> new ArrayList<>()).addAll(parts)));
-    wanted.entrySet().stream()
+                assignedParts.computeIfAbsent(node, _ -> new ArrayList<>()).addAll(parts)));
+    assignedParts.entrySet().stream()
         .filter(order ->
             due
-                || (!resting.contains(order.getKey())
+                || (!failedNodes.contains(order.getKey())
                     && !isComplete(order.getKey(), order.getValue())))
         .gather(
             Gatherers.mapConcurrent(
                 ORDERS_AT_A_TIME, order -> order(order.getKey(), order.getValue())))
-        .forEach(failed -> failed.ifPresent(resting::add));
-    if (placed.isEmpty() && wanted.isEmpty()) {
+        .forEach(failed -> failed.ifPresent(failedNodes::add));
+    if (placed.isEmpty() && assignedParts.isEmpty()) {
       DutyRun.idleUntil(becamePopular);
     }
   }
 
-  private boolean isComplete(NodeId node, List<Located> wanted) {
-    Set<Part> there = held.getOrDefault(node, Set.of());
-    return wanted.stream().map(Located::part).allMatch(there::contains);
+  private boolean isComplete(NodeId node, List<Located> assignedParts) {
+    Set<Part> cachedOnNode = cachedParts.getOrDefault(node, Set.of());
+    return assignedParts.stream().map(Located::part).allMatch(cachedOnNode::contains);
   }
 
   private void place() {
     Map<ObjectRef, Map<NodeId, List<Located>>> next = new LinkedHashMap<>();
-    List<NodeId> nodes = openNodes();
+    List<NodeId> nodes = liveStorageNodes();
     int parts = 0;
     for (ObjectRef version : popular()) {
-      if (parts < ALL_PARTS) {
+      if (parts < MAX_CACHED_PARTS) {
         Map<NodeId, List<Located>> file = place(version, nodes);
         next.put(version, file);
         parts += file.values().stream().mapToInt(List::size).sum();
@@ -234,7 +235,7 @@ public final class PopularFiles {
     return Map.of();
   }
 
-  private List<NodeId> openNodes() {
+  private List<NodeId> liveStorageNodes() {
     return view.map().with(Role.STORAGE).stream()
         .filter(
             member -> member.liveness() == Liveness.OPEN && member.standing() == Standing.SERVING)
@@ -249,17 +250,17 @@ public final class PopularFiles {
   /// @return the node if the call failed, and otherwise empty
   private Optional<NodeId> order(NodeId node, List<Located> parts) {
     try {
-      List<Located> there = peers.call(node, PartCalls.CACHE, parts, ORDER_TIMEOUT);
-      held.compute(
+      List<Located> cachedOnNode = peers.call(node, PartCalls.CACHE, parts, ORDER_TIMEOUT);
+      cachedParts.compute(
           node,
           (_, _) ->
               parts.isEmpty()
                   ? null
-                  : there.stream().map(Located::part).collect(Collectors.toSet()));
+                  : cachedOnNode.stream().map(Located::part).collect(Collectors.toSet()));
       return Optional.empty();
     } catch (MillraceException e) {
       LOG.info("event=parts-not-ordered node={} reason=\"{}\"", node, e.getMessage());
-      held.remove(node);
+      cachedParts.remove(node);
       return Optional.of(node);
     }
   }

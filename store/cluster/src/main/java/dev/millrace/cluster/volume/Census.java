@@ -29,43 +29,43 @@ import org.slf4j.LoggerFactory;
 /// seconds. A count that may reveal a new loss doesn't wait.
 final class Census {
   private static final Logger LOG = LoggerFactory.getLogger(Census.class);
-  private static final Duration AT_LEAST_EVERY = Duration.ofDays(1);
+  private static final Duration MAX_COUNT_AGE = Duration.ofDays(1);
 
   /// The number of chunks from which a volume's routine counts are throttled.
   private static final int MANY_CHUNKS = 10_000;
 
   /// After a routine count of a volume with [#MANY_CHUNKS], the next such count waits for this many
   /// times as long as it took.
-  private static final int REST_FACTOR = 50;
+  private static final int PAUSE_FACTOR = 50;
 
   private final Catalog catalog;
   private final VolumeTable volumeTable;
   private final StorageControl storage;
   private final VolumeWorklist worklist;
-  private final BiConsumer<VolumeId, ChunkSet> unnamed;
+  private final BiConsumer<VolumeId, ChunkSet> onUnreferenced;
   private final Clock clock;
-  private final ReentrantLock counting = new ReentrantLock();
-  private volatile long restEndNanos;
+  private final ReentrantLock countLock = new ReentrantLock();
+  private volatile long pauseEndNanos;
 
-  /// @param unnamed receives each volume's unreferenced chunks
+  /// @param onUnreferenced receives each volume's unreferenced chunks
   Census(
       Catalog catalog,
       VolumeTable volumeTable,
       StorageControl storage,
-      BiConsumer<VolumeId, ChunkSet> unnamed,
+      BiConsumer<VolumeId, ChunkSet> onUnreferenced,
       Clock clock) {
     this.catalog = catalog;
     this.volumeTable = volumeTable;
     this.storage = storage;
     this.worklist = new VolumeWorklist(volumeTable, storage);
-    this.unnamed = unnamed;
+    this.onUnreferenced = onUnreferenced;
     this.clock = clock;
-    this.restEndNanos = clock.nanoTime();
+    this.pauseEndNanos = clock.nanoTime();
   }
 
   /// Counts the volumes that are due.
   void step() {
-    counting.lock();
+    countLock.lock();
     try {
       List<VolumeStatus> volumes = worklist.next(List.of());
       StorageHosts hosts = storage.hosts();
@@ -88,7 +88,7 @@ final class Census {
       routine.sort(Comparator.comparingLong(it -> it.count().orElseThrow().takenNanos() - now));
       routine.forEach(this::countUnlessBackingOff);
     } finally {
-      counting.unlock();
+      countLock.unlock();
     }
   }
 
@@ -125,10 +125,10 @@ final class Census {
   /// volume would still be first in line after the pause, so no other volume would ever be counted.
   private void countUnlessBackingOff(VolumeStatus status) {
     long startNanos = clock.nanoTime();
-    if (startNanos - restEndNanos >= 0 && !Thread.currentThread().isInterrupted()) {
+    if (startNanos - pauseEndNanos >= 0 && !Thread.currentThread().isInterrupted()) {
       List<StorageHost> holders = storage.hosts().holders(status.row());
       if (canCount(status, holders) && count(status, holders)) {
-        restEndNanos = clock.nanoTime() + REST_FACTOR * (clock.nanoTime() - startNanos);
+        pauseEndNanos = clock.nanoTime() + PAUSE_FACTOR * (clock.nanoTime() - startNanos);
       }
     }
   }
@@ -139,7 +139,7 @@ final class Census {
         || count.epoch() != status.row().epoch()
         || count.fingerprint() != status.demand().fingerprint()
         || count.copies().size() != holders.size()
-        || clock.nanoTime() - count.takenNanos() >= AT_LEAST_EVERY.toNanos()
+        || clock.nanoTime() - count.takenNanos() >= MAX_COUNT_AGE.toNanos()
         || !holders.stream()
             .allMatch(host ->
                 status
@@ -164,13 +164,13 @@ final class Census {
       ChunkSurvey survey = ChunkSurvey.take(status.row(), holders, catalog, storage);
       CensusResult count =
           survey.count(status.row(), holders, status.demand().fingerprint(), clock.nanoTime());
-      volumeTable.counted(status.id(), count);
+      volumeTable.recordCensus(status.id(), count);
       ChunkSet stored =
           holders.stream()
               .flatMap(host -> host.holding(status.row()).stream())
               .map(Inventory.Holding::someDamaged)
               .reduce(survey.atAny(status.row().members()), ChunkSet::plus);
-      unnamed.accept(status.id(), stored.minus(survey.named()));
+      onUnreferenced.accept(status.id(), stored.minus(survey.named()));
       count
           .copies()
           .forEach((node, copy) -> {

@@ -19,7 +19,7 @@ record CensusLostChunks(
   }
 
   @Override
-  public boolean possible() {
+  public boolean anyMayBeLost() {
     volumeTable.load();
     return !endangered.get().isEmpty();
   }

@@ -49,8 +49,8 @@ record CensusResult(
       return lacking == 0;
     }
 
-    boolean has(long local) {
-      return complete() || (!missing.isEmpty() && !missing.contains(local));
+    boolean has(long chunkNumber) {
+      return complete() || (!missing.isEmpty() && !missing.contains(chunkNumber));
     }
   }
 

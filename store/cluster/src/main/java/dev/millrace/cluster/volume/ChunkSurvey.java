@@ -28,7 +28,7 @@ record ChunkSurvey(ChunkSet named, Map<NodeId, ChunkSet> held) {
     hosts.forEach(
         host -> held.put(host.id(), storage.at(host.id()).census(row.storedAs(host.id()), named)));
     boolean differs = held.values().stream().anyMatch(chunks -> !named.minus(chunks).isEmpty());
-    return new ChunkSurvey(differs ? named.within(named(volume, catalog)) : named, held);
+    return new ChunkSurvey(differs ? named.intersection(named(volume, catalog)) : named, held);
   }
 
   static ChunkSet named(VolumeId volume, Catalog catalog) {
@@ -51,7 +51,7 @@ record ChunkSurvey(ChunkSet named, Map<NodeId, ChunkSet> held) {
   /// Returns the chunks that every member of the volume should have: all chunks on any member,
   /// committed or not, and any referenced chunks that only nodes outside the volume still have.
   ChunkSet wanted(Volume row) {
-    return atAny(row.members()).plus(named.within(anywhere()));
+    return atAny(row.members()).plus(named.intersection(anywhere()));
   }
 
   /// Summarises this survey as the volume's [CensusResult].
@@ -67,8 +67,8 @@ record ChunkSurvey(ChunkSet named, Map<NodeId, ChunkSet> held) {
         row.members().stream()
             .filter(held::containsKey)
             .map(this::at)
-            .reduce(anywhere(), ChunkSet::within);
-    boolean fenced =
+            .reduce(anywhere(), ChunkSet::intersection);
+    boolean closedToWrites =
         row.state() != Volume.State.OPEN
             && !hosts.isEmpty()
             && hosts.stream()
@@ -80,7 +80,7 @@ record ChunkSurvey(ChunkSet named, Map<NodeId, ChunkSet> held) {
         nowNanos,
         named.size(),
         named.minus(ChunkSet.inAtLeast(row.policy().needed(), held.values())).size(),
-        fenced && acknowledged.minus(named).isEmpty(),
+        closedToWrites && acknowledged.minus(named).isEmpty(),
         copies);
   }
 }

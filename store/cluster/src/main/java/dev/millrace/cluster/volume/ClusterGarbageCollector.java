@@ -44,7 +44,7 @@ final class ClusterGarbageCollector {
 
   /// The maximum number of garbage chunks whose grace period is tracked. The grace period of any
   /// further chunk starts once there is room to track it.
-  private static final int MAX_NOTED = 100_000;
+  private static final int MAX_TRACKED_CHUNKS = 100_000;
 
   private static final Logger LOG = LoggerFactory.getLogger(ClusterGarbageCollector.class);
 
@@ -54,7 +54,7 @@ final class ClusterGarbageCollector {
   private final OrphanAges orphans;
   private final ChunkReaders readers;
   private final Clock clock;
-  private final FirstSeenTimes listed = new FirstSeenTimes(MAX_NOTED);
+  private final FirstSeenTimes garbageFirstSeen = new FirstSeenTimes(MAX_TRACKED_CHUNKS);
   private final Set<ChunkId> kept = ConcurrentHashMap.newKeySet();
 
   ClusterGarbageCollector(
@@ -90,28 +90,29 @@ final class ClusterGarbageCollector {
       after = page.size() < Limits.PAGE_ENTRIES ? Optional.empty() : Optional.of(page.getLast());
       List<ChunkId> old =
           page.stream()
-              .filter(chunk -> listed.nanosSince(chunk, clock.nanoTime()) >= GRACE.toNanos())
+              .filter(
+                  chunk -> garbageFirstSeen.nanosSince(chunk, clock.nanoTime()) >= GRACE.toNanos())
               .toList();
-      Set<ChunkId> read = readers.among(old);
+      Set<ChunkId> beingRead = readers.among(old);
       old.stream()
-          .filter(chunk -> !kept.contains(chunk) && !read.contains(chunk))
+          .filter(chunk -> !kept.contains(chunk) && !beingRead.contains(chunk))
           .collect(Collectors.groupingBy(ChunkId::volume))
-          .forEach(this::collect);
+          .forEach(this::freeGarbage);
     } while (after.isPresent() && !Thread.currentThread().isInterrupted());
-    listed.endPass();
+    garbageFirstSeen.endPass();
     orphans.step(
         ORPHAN_AGE,
-        (volume, old) -> old.parts(Limits.PAGE_ENTRIES).forEach(part -> sweep(volume, part)));
+        (volume, old) -> old.parts(Limits.PAGE_ENTRIES).forEach(part -> freeOrphans(volume, part)));
   }
 
-  private void collect(VolumeId volume, List<ChunkId> chunks) {
+  private void freeGarbage(VolumeId volume, List<ChunkId> chunks) {
     if (free(volume, chunks)) {
       catalog.execute(new CatalogCommand.ForgetChunks(chunks));
       LOG.info("event=garbage-freed volume={} chunks={}", volume, chunks.size());
     }
   }
 
-  private void sweep(VolumeId volume, ChunkSet chunks) {
+  private void freeOrphans(VolumeId volume, ChunkSet chunks) {
     if (LongStepProtection.areRunning(catalog, clock)) {
       return; // A later census finds the chunks again, if they are still orphans.
     }

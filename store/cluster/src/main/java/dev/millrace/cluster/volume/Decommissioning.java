@@ -53,18 +53,18 @@ final class Decommissioning {
         refuseLastShards(host.get());
         refuseLastCopy(host.get());
       }
-      Optional<String> obstacle = blockingReason(node, hosts);
-      if (obstacle.isPresent()
+      Optional<String> blocker = blockingReason(node, hosts);
+      if (blocker.isPresent()
           && !hosts.where(other -> other.presence() == StorageHost.Presence.DOUBTFUL).isEmpty()) {
         throw new MillraceException(
             ErrorCode.UNAVAILABLE,
             "drain: " + hosts.shortfallReasons() + ": try again in a moment");
       }
-      if (obstacle.isPresent()) {
+      if (blocker.isPresent()) {
         throw refusal(
             node,
             "the other nodes can't hold its data (%s): add a node or a disk first%s"
-                .formatted(obstacle.get(), withFewerCopies(host.get().member(), hosts)));
+                .formatted(blocker.get(), fewerCopiesAdvice(host.get().member(), hosts)));
       }
       memberRegistry.setStanding(node, Standing.DRAINING);
     }
@@ -73,7 +73,7 @@ final class Decommissioning {
   /// Returns advice on removing the node without a replacement, or an empty string if the cluster
   /// wouldn't survive that. A master must give up its vote while it is still running, or stopping
   /// one of two masters would lose the quorum.
-  private String withFewerCopies(Member leaving, StorageHosts hosts) {
+  private String fewerCopiesAdvice(Member leaving, StorageHosts hosts) {
     boolean otherGateway =
         memberRegistry.nodes().stream()
             .anyMatch(
@@ -94,8 +94,8 @@ final class Decommissioning {
       return Optional.of("it is the last storage node, and has the last copy of everything");
     }
     RepairPlanner planner = repairs.planner(hosts);
-    for (VolumeStatus status : needed(node).toList()) {
-      if (!planner.fitsWithout(status, node)) {
+    for (VolumeStatus status : volumesNeeding(node).toList()) {
+      if (!planner.tryReserveWithout(status, node)) {
         StoragePolicy policy = status.demanded(hosts);
         return Optional.of(
             "the policy %s needs free space in %s of the other failure domains"
@@ -106,7 +106,7 @@ final class Decommissioning {
   }
 
   /// Returns a node's volumes, excluding lost volumes that have no referenced chunks.
-  private Stream<VolumeStatus> needed(NodeId node) {
+  private Stream<VolumeStatus> volumesNeeding(NodeId node) {
     return volumeTable
         .of(node)
         .filter(status -> status.row().state() != Volume.State.LOST || !status.unused());
@@ -119,7 +119,7 @@ final class Decommissioning {
     if (host != null && host.member().standing() != Standing.DRAINED) {
       refuseLastShards(host);
     }
-    if (host == null || needed(node).findAny().isEmpty()) {
+    if (host == null || volumesNeeding(node).findAny().isEmpty()) {
       return;
     }
     if (!lost) {
@@ -148,7 +148,7 @@ final class Decommissioning {
           .forEach(other -> storage.requestInventory(other.id()));
       census.step();
       if (mayHoldLastCopy(host)) {
-        throw lastCopy(host);
+        throw lastCopyError(host);
       }
     }
   }
@@ -156,7 +156,7 @@ final class Decommissioning {
   private boolean mayHoldLastCopy(StorageHost host) {
     StorageHosts hosts = storage.hosts();
     boolean counted = host.lost() && !ledger.read().counting();
-    for (VolumeStatus status : needed(host.id()).toList()) {
+    for (VolumeStatus status : volumesNeeding(host.id()).toList()) {
       boolean elsewhere =
           hosts.members(status.row()).stream()
                   .filter(other ->
@@ -175,15 +175,15 @@ final class Decommissioning {
   private void refuseLastShards(StorageHost host) {
     if (volumeTable.all().stream()
         .anyMatch(status -> status.row().striped() && status.demand().lost())) {
-      throw lastCopy(host);
+      throw lastCopyError(host);
     }
   }
 
-  private MillraceException lastCopy(StorageHost host) {
+  private MillraceException lastCopyError(StorageHost host) {
     return refusal(
         host.id(),
         "it may hold the last copy of some files: start it and drain it, or "
-            + (storage.hosts().lackDisks()
+            + (storage.hosts().anyDiskAbsent()
                 ? "mount the absent disks that 'millrace health' lists"
                 : "add --force to 'millrace remove' if it is permanently lost"));
   }
@@ -197,7 +197,9 @@ final class Decommissioning {
   void step() {
     volumeTable.load();
     for (StorageHost host : draining(storage.hosts())) {
-      if (needed(host.id()).findAny().isEmpty() && !keepsCopies(host) && !keepsShards(host)) {
+      if (volumesNeeding(host.id()).findAny().isEmpty()
+          && !keepsCopies(host)
+          && !keepsShards(host)) {
         memberRegistry.setStanding(host.id(), Standing.DRAINED);
       }
     }
@@ -209,7 +211,7 @@ final class Decommissioning {
     return volumeTable.all().stream()
         .anyMatch(status ->
             host.holding(status.id()).isPresent()
-                && (volumeTable.isClaimed(status.id()) || !sufficient(status)));
+                && (volumeTable.isClaimed(status.id()) || !membersHaveAllChunks(status)));
   }
 
   /// Whether a node still has leftover parts of an erasure-coded volume that are being deleted or
@@ -229,7 +231,7 @@ final class Decommissioning {
 
   /// Whether some member of the volume has every chunk that still exists, so that no copy on a
   /// former member is needed.
-  private boolean sufficient(VolumeStatus status) {
+  private boolean membersHaveAllChunks(VolumeStatus status) {
     return storage.hosts().members(status.row()).stream()
         .anyMatch(member ->
             status.copy(member).isPresent()

@@ -39,11 +39,11 @@ import org.jspecify.annotations.Nullable;
 /// | what has changed | pause, as a multiple of a count's duration |
 /// |---|---|
 /// | a policy, the lost nodes, the volumes that may have lost chunks, or whether any copy is missing | 1 |
-/// | anything else, while copies are missing | [#PAUSE_FACTOR] |
-/// | only versions, while no copy is missing | [#IDLE_FACTOR] |
+/// | anything else, while copies are missing | [#DEGRADED_PAUSE_FACTOR] |
+/// | only versions, while no copy is missing | [#HEALTHY_PAUSE_FACTOR] |
 final class Ledger {
-  private static final int PAUSE_FACTOR = 30;
-  private static final int IDLE_FACTOR = 300;
+  private static final int DEGRADED_PAUSE_FACTOR = 30;
+  private static final int HEALTHY_PAUSE_FACTOR = 300;
   private static final Duration MIN_PAUSE = Duration.ofSeconds(3);
 
   /// With fewer versions than this, any change in the copies triggers a count immediately.
@@ -104,7 +104,7 @@ final class Ledger {
       Map<VolumeId, VolumeDeficit> flawed) {
     /// Returns the parts of the basis in which a change triggers a count immediately, even in a
     /// large store.
-    List<Object> outline() {
+    List<Object> urgentParts() {
       return List.of(
           domains,
           masterDomains,
@@ -144,18 +144,18 @@ final class Ledger {
       long endMillis,
       long endNanos,
       Duration took) {
-    boolean many() {
+    boolean hasManyVersions() {
       return figures.versions() >= MANY_VERSIONS;
     }
 
     boolean quick() {
-      return !many() && took.compareTo(QUICK_COUNT_TIME) < 0;
+      return !hasManyVersions() && took.compareTo(QUICK_COUNT_TIME) < 0;
     }
 
     /// Whether the store is large and healthy, so that adding or removing versions changes only the
     /// version count.
-    boolean idle() {
-      return many()
+    boolean isLargeAndHealthy() {
+      return hasManyVersions()
           && basis.flawed().isEmpty()
           && !figures.unknown()
           && figures.lost() + figures.belowTarget() + figures.unconverted() == 0;
@@ -170,7 +170,7 @@ final class Ledger {
   private final VolumeView<VolumeDeficit> deficits;
   private final Scope scope;
   private final Clock clock;
-  private final ReentrantLock counting = new ReentrantLock();
+  private final ReentrantLock countLock = new ReentrantLock();
   private volatile Predicate<KeyFingerprint> hasKey = _ -> true;
   private volatile @Nullable LastCount last;
   private volatile @Nullable Policies policies;
@@ -196,19 +196,23 @@ final class Ledger {
   }
 
   private boolean isDue(LastCount known) {
-    Duration idle = Duration.ofNanos(clock.nanoTime() - known.endNanos());
-    if (idle.compareTo(known.took()) < 0) {
+    Duration sinceLastCount = Duration.ofNanos(clock.nanoTime() - known.endNanos());
+    if (sinceLastCount.compareTo(known.took()) < 0) {
       return false;
     }
     Basis basis = basis();
-    if (known.many()
-        ? !known.basis().outline().equals(basis.outline())
+    if (known.hasManyVersions()
+        ? !known.basis().urgentParts().equals(basis.urgentParts())
         : !known.basis().equals(basis)) {
       return true;
     }
     Duration pause =
-        MIN_PAUSE.plus(known.took().multipliedBy(known.idle() ? IDLE_FACTOR : PAUSE_FACTOR));
-    return idle.compareTo(pause) >= 0 && isStale(known, basis);
+        MIN_PAUSE.plus(
+            known
+                .took()
+                .multipliedBy(
+                    known.isLargeAndHealthy() ? HEALTHY_PAUSE_FACTOR : DEGRADED_PAUSE_FACTOR));
+    return sinceLastCount.compareTo(pause) >= 0 && isStale(known, basis);
   }
 
   private boolean isStale(LastCount known, Basis basis) {
@@ -233,7 +237,7 @@ final class Ledger {
   Reading await() {
     refresh(known -> {
       Basis basis = basis();
-      return known.idle() ? !known.basis().equals(basis) : isStale(known, basis);
+      return known.isLargeAndHealthy() ? !known.basis().equals(basis) : isStale(known, basis);
     });
     return lastReading();
   }
@@ -268,14 +272,14 @@ final class Ledger {
   }
 
   private void refresh(Predicate<LastCount> due) {
-    counting.lock();
+    countLock.lock();
     try {
       LastCount known = last;
       if (known == null || due.test(known)) {
         last = count();
       }
     } finally {
-      counting.unlock();
+      countLock.unlock();
     }
   }
 

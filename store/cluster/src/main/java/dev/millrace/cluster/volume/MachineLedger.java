@@ -45,24 +45,25 @@ public final class MachineLedger {
   private static final int ATTEMPTS = 3;
 
   private final NodeId node;
-  private final LongSupplier changes;
+  private final LongSupplier catalogRevision;
   private final VolumeTable volumeTable;
   private final StorageControl storage;
   private final Census census;
   private final VolumeView<Boolean> incomplete;
   private final Ledger ledger;
-  private final ReentrantLock counting = new ReentrantLock();
-  private volatile long loadedChanges = -1;
+  private final ReentrantLock countLock = new ReentrantLock();
+  private volatile long loadedRevision = -1;
   private volatile boolean complete;
 
   /// Creates a ledger, without reading anything yet.
   ///
-  /// @param changes supplies a non-negative number that changes whenever the catalog does
-  public MachineLedger(Catalog catalog, LongSupplier changes, VolumeService volumes, Clock clock) {
+  /// @param catalogRevision supplies a non-negative number that changes whenever the catalog does
+  public MachineLedger(
+      Catalog catalog, LongSupplier catalogRevision, VolumeService volumes, Clock clock) {
     this.node = volumes.node();
-    this.changes = changes;
+    this.catalogRevision = catalogRevision;
     this.volumeTable = new VolumeTable(catalog);
-    var only =
+    var onlyMember =
         new Member(
             node,
             Bytes.EMPTY,
@@ -75,7 +76,7 @@ public final class MachineLedger {
             Bytes.EMPTY);
     this.storage =
         new StorageControl(
-            () -> List.of(only),
+            () -> List.of(onlyMember),
             () -> Partitions.NONE,
             volumeTable,
             _ -> volumes,
@@ -93,7 +94,7 @@ public final class MachineLedger {
   private final class MachineScope implements Ledger.Scope {
     @Override
     public long changes() {
-      return changes.getAsLong();
+      return catalogRevision.getAsLong();
     }
 
     @Override
@@ -124,21 +125,21 @@ public final class MachineLedger {
 
   /// Runs any counts that are due. A running node calls this every few seconds.
   public void step() {
-    counting.lock();
+    countLock.lock();
     try {
       storage.step(Runnable::run);
       takeCensus();
       ledger.step();
     } finally {
-      counting.unlock();
+      countLock.unlock();
     }
   }
 
   private void takeCensus() {
-    long now = changes.getAsLong();
-    if (now != loadedChanges) {
+    long now = catalogRevision.getAsLong();
+    if (now != loadedRevision) {
       volumeTable.reload();
-      loadedChanges = now;
+      loadedRevision = now;
     }
     census.step();
     complete = incomplete.get().isEmpty();
@@ -152,23 +153,24 @@ public final class MachineLedger {
 
   /// Returns the ledger's figures and problems.
   ///
-  /// @param current whether to recount first, however long that takes. If false, only a small store
-  ///   is recounted
-  public LedgerReport report(boolean current) {
-    Ledger.Reading reading = lock(current) ? countAndUnlock() : ledger.lastReading();
+  /// @param recountFirst whether to recount first, however long that takes. If false, only a small
+  ///   store is recounted
+  public LedgerReport report(boolean recountFirst) {
+    Ledger.Reading reading =
+        tryLockForCount(recountFirst) ? countAndUnlock() : ledger.lastReading();
     List<Problem> problems = new ArrayList<>(StorageProblems.ofMachine(reading, storage.hosts()));
     problems.add(ONE_COPY);
     return new LedgerReport(
         reading.redundancy(new Redundancy.Repairing(0, 0, 0, Duration.ZERO)), problems);
   }
 
-  private boolean lock(boolean current) {
+  private boolean tryLockForCount(boolean recountFirst) {
     try {
-      if (current) {
-        counting.lockInterruptibly();
+      if (recountFirst) {
+        countLock.lockInterruptibly();
         return true;
       }
-      return ledger.isQuick() && counting.tryLock(TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
+      return ledger.isQuick() && countLock.tryLock(TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
     } catch (InterruptedException e) {
       throw Waits.interrupted("ledger: interrupted while waiting for its count: try again", e);
     }
@@ -185,7 +187,7 @@ public final class MachineLedger {
         }
       }
     } finally {
-      counting.unlock();
+      countLock.unlock();
     }
   }
 }

@@ -37,7 +37,7 @@ final class OrphanAges {
   private static final String ROW = "orphans";
 
   /// How often the ages are saved. A leader change loses at most this much of an age.
-  private static final Duration NOTE_EVERY = Duration.ofHours(1);
+  private static final Duration SAVE_INTERVAL = Duration.ofHours(1);
 
   /// Together with [#MAX_MARKS], this keeps a note under 256 KiB. The ages of volumes that don't
   /// fit are kept only in memory until older orphans are gone.
@@ -50,7 +50,7 @@ final class OrphanAges {
 
   /// A volume's orphans, as saved by an earlier leader.
   ///
-  /// @param marks hashes that identify the chunks (see `ChunkSet.marks`)
+  /// @param marks hashes that identify the chunks (see `ChunkSet.bucketFingerprints`)
   private record Inherited(Set<Long> marks, long sinceNanos) {}
 
   private final LeadershipTerm term;
@@ -63,7 +63,7 @@ final class OrphanAges {
 
   private boolean loaded;
   private long epoch;
-  private long notedNanos;
+  private long lastSavedNanos;
 
   OrphanAges(LeadershipTerm term, Clock clock) {
     this.term = term;
@@ -77,7 +77,7 @@ final class OrphanAges {
         volume,
         new UnreferencedChunks(chunks, clock.nanoTime()),
         (before, now) -> {
-          ChunkSet still = before.chunks().within(chunks);
+          ChunkSet still = before.chunks().intersection(chunks);
           return still.isEmpty() ? now : new UnreferencedChunks(still, before.sinceNanos());
         });
   }
@@ -95,10 +95,10 @@ final class OrphanAges {
         sweep.accept(volume, old.chunks());
       }
     });
-    if (clock.nanoTime() - notedNanos >= NOTE_EVERY.toNanos()) {
+    if (clock.nanoTime() - lastSavedNanos >= SAVE_INTERVAL.toNanos()) {
       inherited.clear();
       write(oldest());
-      notedNanos = clock.nanoTime();
+      lastSavedNanos = clock.nanoTime();
     }
   }
 
@@ -107,7 +107,7 @@ final class OrphanAges {
         term.catalog().query(new CatalogQuery.ListLeases()).stream()
             .filter(lease -> lease.name().equals(ROW))
             .findAny();
-    notedNanos = clock.nanoTime();
+    lastSavedNanos = clock.nanoTime();
     epoch = row.map(Lease::epoch).orElse(0L);
     row.flatMap(Lease::holder)
         .flatMap(OrphanNote::parse)
@@ -116,7 +116,8 @@ final class OrphanAges {
         .orElse(List.of())
         .forEach(entry ->
             inherited.put(
-                entry.volume(), new Inherited(entry.marks(), notedNanos - entry.age().toNanos())));
+                entry.volume(),
+                new Inherited(entry.marks(), lastSavedNanos - entry.age().toNanos())));
     loaded = true;
   }
 
@@ -128,7 +129,7 @@ final class OrphanAges {
     if (seen == null) {
       return false;
     }
-    ChunkSet old = seen.chunks().marked(earlier.marks());
+    ChunkSet old = seen.chunks().unchangedSince(earlier.marks());
     return !old.isEmpty()
         && unreferencedChunks.replace(
             volume, seen, new UnreferencedChunks(old, earlier.sinceNanos()));
@@ -144,11 +145,11 @@ final class OrphanAges {
             .limit(MAX_VOLUMES)
             .toList();
     List<OrphanNote.Entry> entries = new ArrayList<>();
-    int room = MAX_MARKS;
+    int marksLeft = MAX_MARKS;
     for (Map.Entry<VolumeId, UnreferencedChunks> entry : waiting) {
-      Set<Long> marks = entry.getValue().chunks().marks();
-      room -= marks.size();
-      if (room < 0) {
+      Set<Long> marks = entry.getValue().chunks().bucketFingerprints();
+      marksLeft -= marks.size();
+      if (marksLeft < 0) {
         break;
       }
       Duration age = Duration.ofNanos(Math.max(0, now - entry.getValue().sinceNanos()));

@@ -29,7 +29,7 @@ import java.util.function.Function;
 /// repair planner what redundancy each volume (group of chunks) needs. Not thread-safe.
 final class RedundancyCount {
   /// The maximum number of lost versions that are listed by name.
-  private static final int NAMED_LOSSES = 10;
+  private static final int MAX_LISTED_LOSSES = 10;
 
   /// Inline versions, whose bytes are in the catalog, never require more masters than this.
   private static final int ENOUGH_MASTERS = 3;
@@ -97,19 +97,19 @@ final class RedundancyCount {
 
     /// The storage policies of the user buckets that have chunks in this volume. The next field
     /// holds the policies of the system buckets.
-    private final Set<StoragePolicy> asked = new HashSet<>();
+    private final Set<StoragePolicy> userPolicies = new HashSet<>();
 
     private final Set<StoragePolicy> own = new HashSet<>();
 
     /// The policy under which the volume is currently stored.
     private final StoragePolicy layout;
 
-    private final Optional<VolumeStatus> found;
+    private final Optional<VolumeStatus> volumeFacts;
 
     VolumeTally(VolumeId volume) {
-      found = lookUp.apply(volume);
-      layout = found.map(status -> status.row().policy()).orElse(StoragePolicy.AUTO);
-      found.ifPresent(status ->
+      volumeFacts = lookUp.apply(volume);
+      layout = volumeFacts.map(status -> status.row().policy()).orElse(StoragePolicy.AUTO);
+      volumeFacts.ifPresent(status ->
           hosts.members(status.row()).stream()
               .filter(host -> !host.lost())
               .forEach(host -> {
@@ -131,7 +131,7 @@ final class RedundancyCount {
     }
 
     private Grade grade(StoragePolicy policy, List<StorageHost> holders) {
-      return isStripes(layout) || isStripes(policy)
+      return isErasureCoded(layout) || isErasureCoded(policy)
           ? gradeByTolerance(layout, policy, holders)
           : gradeByCopies(policy, holders);
     }
@@ -140,7 +140,7 @@ final class RedundancyCount {
     boolean isReadable(Extent chunk) {
       List<StorageHost> holders =
           members.stream().filter(host -> has(host, chunk.chunk().local())).toList();
-      return found.filter(status -> status.isReadable(chunk, holders)).isPresent();
+      return volumeFacts.filter(status -> status.isReadable(chunk, holders)).isPresent();
     }
 
     private boolean has(StorageHost host, long local) {
@@ -152,23 +152,23 @@ final class RedundancyCount {
   /// Counts a version. Backup copies of the catalog affect what repairs are needed, but are left
   /// out of the reported counts.
   void add(StoredVersion version, StoragePolicy policy) {
-    boolean shown = !version.bucket().equals(BucketName.CATALOG);
-    boolean own = UploadPart.policyBucket(version).system();
+    boolean reported = !version.bucket().equals(BucketName.CATALOG);
+    boolean inSystemBucket = UploadPart.policyBucket(version).system();
     boolean converted = true;
     Grade worst = Grade.COMPLETE;
     if (version.stored().content() instanceof Content.Chunked chunked) {
       for (Extent extent : chunked.manifest().extents()) {
         VolumeTally tally = tallies.computeIfAbsent(extent.chunk().volume(), VolumeTally::new);
         Grade grade = tally.add(extent.chunk().local(), policy);
-        tally.lost |= shown && grade == Grade.LOST;
+        tally.lost |= reported && grade == Grade.LOST;
         if (grade == Grade.LOST && tally.isReadable(extent)) {
           grade = Grade.AT_RISK;
         }
-        (own ? tally.own : tally.asked).add(policy);
+        (inSystemBucket ? tally.own : tally.userPolicies).add(policy);
         converted &= !StoragePolicy.needsConversion(tally.layout, policy);
         worst = grade.compareTo(worst) > 0 ? grade : worst;
       }
-    } else if (shown
+    } else if (reported
         && masterDomains
             < Math.min(
                 copiesLike(policy).target(hosts.domains()),
@@ -176,14 +176,14 @@ final class RedundancyCount {
       inlineShort++;
       worst = masterDomains > 1 ? Grade.BELOW_TARGET : Grade.AT_RISK;
     }
-    if (shown) {
+    if (reported) {
       counts.merge(worst, 1L, Long::sum);
       unconverted += converted || version.bucket().system() ? 0 : 1;
-      if (worst == Grade.LOST && losses.size() < NAMED_LOSSES) {
+      if (worst == Grade.LOST && losses.size() < MAX_LISTED_LOSSES) {
         losses.add(name(version));
       }
     }
-    if (!own) {
+    if (!inSystemBucket) {
       MasterKeys.wrapperOf(version.stored().key())
           .ifPresent(mark -> masterKeys.computeIfAbsent(mark, _ -> name(version)));
     }
@@ -193,7 +193,7 @@ final class RedundancyCount {
     return Text.printable(version.bucket() + "/" + version.key());
   }
 
-  private static boolean isStripes(StoragePolicy policy) {
+  private static boolean isErasureCoded(StoragePolicy policy) {
     return policy instanceof StoragePolicy.Erasure;
   }
 
@@ -265,7 +265,7 @@ final class RedundancyCount {
           false);
     }
     return new RedundancyDemand(
-        policies(tally), tally.asked, tally.fingerprint, settled, tally.lost);
+        policies(tally), tally.userPolicies, tally.fingerprint, settled, tally.lost);
   }
 
   /// Chooses the policies that a volume must satisfy, when some of its versions need replication
@@ -276,23 +276,23 @@ final class RedundancyCount {
   /// versions too. System buckets accept stripes that survive as many failures as their own policy.
   private Set<StoragePolicy> policies(VolumeTally tally) {
     StoragePolicy layout = tally.layout;
-    if (isStripes(layout)
-        && tally.asked.contains(layout)
-        && tally.own.stream().allMatch(it -> losses(it) <= losses(layout))) {
+    if (isErasureCoded(layout)
+        && tally.userPolicies.contains(layout)
+        && tally.own.stream().allMatch(it -> toleratedFailures(it) <= toleratedFailures(layout))) {
       return Set.of(layout);
     }
     Set<StoragePolicy> all = new HashSet<>(tally.grades.keySet());
-    List<StoragePolicy> stripes = all.stream().filter(RedundancyCount::isStripes).toList();
-    int parity = stripes.stream().mapToInt(this::losses).max().orElse(-1);
-    if (tally.asked.stream().allMatch(RedundancyCount::isStripes)
-        && all.stream().allMatch(it -> losses(it) <= parity)) {
+    List<StoragePolicy> stripes = all.stream().filter(RedundancyCount::isErasureCoded).toList();
+    int parity = stripes.stream().mapToInt(this::toleratedFailures).max().orElse(-1);
+    if (tally.userPolicies.stream().allMatch(RedundancyCount::isErasureCoded)
+        && all.stream().allMatch(it -> toleratedFailures(it) <= parity)) {
       return Set.copyOf(stripes);
     }
     stripes.forEach(policy -> all.add(copiesLike(policy)));
     return all;
   }
 
-  private int losses(StoragePolicy policy) {
+  private int toleratedFailures(StoragePolicy policy) {
     return hosts.target(policy) - policy.needed();
   }
 }

@@ -86,7 +86,7 @@ final class Repair {
             .distinct()
             .toList();
     try {
-      Volume row = close();
+      Volume row = closeVolume();
       if (move.stripes().isPresent()) {
         new StripeRepair(
                 move.stripes().get(), catalog, volumeTable, storage, throttle, clock, copiedBytes)
@@ -102,10 +102,10 @@ final class Repair {
           volumeTable.change(
               new Volume(
                   volume, move.policy(), StorageHosts.ids(move.members()), state, row.epoch() + 1));
-      volumeTable.counted(
+      volumeTable.recordCensus(
           volume,
           after.count(next, involved, move.status().demand().fingerprint(), clock.nanoTime()));
-      drop(next, after);
+      deleteSurplusCopies(next, after);
       logEnd();
     } finally {
       involved.forEach(host -> storage.requestInventory(host.id()));
@@ -121,7 +121,7 @@ final class Repair {
         move.dropped().size());
   }
 
-  private Volume close() {
+  private Volume closeVolume() {
     Volume row = move.status().row();
     Volume.State state = row.state() == Volume.State.OPEN ? Volume.State.CLOSED : row.state();
     return volumeTable.advance(row.next(state, row.members()), storage.hosts());
@@ -139,7 +139,7 @@ final class Repair {
   private ChunkSurvey copy(Volume row, List<StorageHost> involved) {
     ChunkSurvey before = ChunkSurvey.take(row, involved, catalog, storage);
     ChunkSet wanted = before.wanted(row);
-    List<StorageHost> filled =
+    List<StorageHost> toFill =
         move.members().stream()
             .filter(host ->
                 move.receivers().contains(host) || (host.takesWrites() && !host.failing(volume)))
@@ -152,12 +152,12 @@ final class Repair {
       verifying = List.of(move.members().getFirst());
     }
     for (StorageHost host : move.members()) {
-      if (verifying.contains(host) || filled.contains(host)) {
-        ChunkSet due = filled.contains(host) ? wanted : before.at(host.id());
+      if (verifying.contains(host) || toFill.contains(host)) {
+        ChunkSet requiredChunks = toFill.contains(host) ? wanted : before.at(host.id());
         fill(
             host.id(),
             row,
-            verifying.contains(host) ? due : due.minus(before.at(host.id())),
+            verifying.contains(host) ? requiredChunks : requiredChunks.minus(before.at(host.id())),
             before);
       }
     }
@@ -165,12 +165,12 @@ final class Repair {
     require(
         after.named().minus(after.anywhere()).size() <= move.status().unreadableCount(),
         "more chunks are damaged than was known");
-    for (StorageHost host : move.dropped().isEmpty() ? filled : move.members()) {
-      ChunkSet due =
-          (filled.contains(host) ? wanted.plus(after.named()) : after.named())
-              .within(after.anywhere());
+    for (StorageHost host : move.dropped().isEmpty() ? toFill : move.members()) {
+      ChunkSet requiredChunks =
+          (toFill.contains(host) ? wanted.plus(after.named()) : after.named())
+              .intersection(after.anywhere());
       require(
-          !host.ready() || due.minus(after.at(host.id())).isEmpty(),
+          !host.ready() || requiredChunks.minus(after.at(host.id())).isEmpty(),
           "node " + host.id().brief() + " still lacks chunks");
     }
     return after;
@@ -187,14 +187,14 @@ final class Repair {
     sources.remove(member);
     sources.add(member);
     for (NodeId source : sources) {
-      ChunkSet offered = left.within(survey.at(source));
+      ChunkSet offered = left.intersection(survey.at(source));
       left = left.minus(offered).plus(pull(member, row, offered, source));
     }
     storage.at(member).seal(volume, row.epoch());
     // A disk with intermittent faults may list a chunk that it has just failed to read.
     if (!left.isEmpty() && !move.dropped().isEmpty()) {
       require(
-          left.within(storage.at(member).census(volume, chunks)).isEmpty(),
+          left.intersection(storage.at(member).census(volume, chunks)).isEmpty(),
           "node " + member.brief() + " can't read all its chunks");
     }
   }
@@ -210,12 +210,12 @@ final class Repair {
     ChunkSet available = chunks;
     for (ChunkSet batch :
         chunks.parts(Math.clamp(throttle.batchBytes() / chunkBytes, 1, Limits.PAGE_ENTRIES))) {
-      ChunkSet asked = batch.within(available);
+      ChunkSet asked = batch.intersection(available);
       Waits.pause(
           "repair", throttle.reserve(clock.nanoTime(), source, member, asked.size() * chunkBytes));
       long pulledFromNanos = clock.nanoTime();
       ChunkSet failed = storage.at(member).pull(volume, row.epoch(), asked, source);
-      throttle.giveWay(pulledFromNanos, clock.nanoTime(), source, member);
+      throttle.yieldToUsers(pulledFromNanos, clock.nanoTime(), source, member);
       copiedBytes.addAndGet((asked.size() - failed.size()) * chunkBytes);
       missing = missing.plus(batch.minus(asked)).plus(failed);
       if (!failed.isEmpty()) {
@@ -227,16 +227,17 @@ final class Repair {
     return missing;
   }
 
-  private void drop(Volume row, ChunkSurvey survey) {
-    ChunkSet last = ChunkSet.EMPTY;
+  private void deleteSurplusCopies(Volume row, ChunkSurvey survey) {
+    ChunkSet onlyOnDropped = ChunkSet.EMPTY;
     for (StorageHost host : move.dropped()) {
       // Fence again: a disk that was too full to record the first fence may have accepted writes
       // since the survey.
       storage.at(host.id()).seal(volume, row.epoch());
-      last = last.plus(storage.at(host.id()).census(volume, survey.at(host.id())));
+      onlyOnDropped =
+          onlyOnDropped.plus(storage.at(host.id()).census(volume, survey.at(host.id())));
     }
-    last = last.minus(survey.atAny(row.members()));
-    for (ChunkSet part : last.parts(Limits.PAGE_ENTRIES)) {
+    onlyOnDropped = onlyOnDropped.minus(survey.atAny(row.members()));
+    for (ChunkSet part : onlyOnDropped.parts(Limits.PAGE_ENTRIES)) {
       int condemned = catalog.execute(new CatalogCommand.CondemnChunks(part.ids(volume))).size();
       require(
           condemned == part.size(),
@@ -245,15 +246,15 @@ final class Repair {
     move.dropped().forEach(host -> storage.at(host.id()).drop(volume, row.epoch()));
   }
 
-  private void require(boolean condition, String otherwise) {
-    require(volume, condition, otherwise);
+  private void require(boolean condition, String failureReason) {
+    require(volume, condition, failureReason);
   }
 
-  static void require(VolumeId volume, boolean condition, String otherwise) {
+  static void require(VolumeId volume, boolean condition, String failureReason) {
     if (!condition) {
       throw new MillraceException(
           ErrorCode.UNAVAILABLE,
-          "volume " + volume + ": " + otherwise + ": the repair is planned again");
+          "volume " + volume + ": " + failureReason + ": the repair is planned again");
     }
   }
 }

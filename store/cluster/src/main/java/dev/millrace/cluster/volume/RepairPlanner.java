@@ -49,7 +49,7 @@ final class RepairPlanner {
 
   private final StorageHosts hosts;
   private final StripePlanner stripes;
-  private final Map<NodeId, Long> promisedBytes = new HashMap<>();
+  private final Map<NodeId, Long> reservedBytes = new HashMap<>();
   private final Map<NodeId, Integer> sending = new HashMap<>();
   private final Map<NodeId, Integer> receiving = new HashMap<>();
 
@@ -95,16 +95,16 @@ final class RepairPlanner {
     for (StorageHost receiver : move.receivers()) {
       receiving.merge(receiver.id(), 1, Integer::sum);
       if (move.stripes().isPresent()) {
-        promisedBytes.merge(
+        reservedBytes.merge(
             receiver.id(), stripes.partBytes(move.stripes().get().next()), Long::sum);
       } else {
-        promise(receiver, move.volume());
+        reserveSpace(receiver, move.volume());
       }
     }
   }
 
-  private void promise(StorageHost host, VolumeId volume) {
-    promisedBytes.merge(host.id(), missingBytes(host, volume), Long::sum);
+  private void reserveSpace(StorageHost host, VolumeId volume) {
+    reservedBytes.merge(host.id(), missingBytes(host, volume), Long::sum);
   }
 
   private long missingBytes(StorageHost host, VolumeId volume) {
@@ -117,21 +117,21 @@ final class RepairPlanner {
   }
 
   private long roomBytes(StorageHost host) {
-    return host.roomBytes() - promisedBytes.getOrDefault(host.id(), 0L);
+    return host.roomBytes() - reservedBytes.getOrDefault(host.id(), 0L);
   }
 
   /// Whether a volume can have all its copies without the given node, now or after a move. Reserves
   /// the space for that move.
-  boolean fitsWithout(VolumeStatus status, NodeId node) {
+  boolean tryReserveWithout(VolumeStatus status, NodeId node) {
     if (status.row().striped()) {
       Optional<StorageHost> successor = stripes.successor(status.row(), node);
       successor.ifPresent(
-          host -> promisedBytes.merge(host.id(), stripes.partBytes(status.row()), Long::sum));
+          host -> reservedBytes.merge(host.id(), stripes.partBytes(status.row()), Long::sum));
       return successor.isPresent();
     }
     StoragePolicy policy = status.demanded(hosts);
-    List<StorageHost> others = ideal(status, policy, host -> !host.id().equals(node));
-    others.forEach(host -> promise(host, status.id()));
+    List<StorageHost> others = idealMembers(status, policy, host -> !host.id().equals(node));
+    others.forEach(host -> reserveSpace(host, status.id()));
     return others.size() >= Math.min(hosts.target(policy), hosts.members(status.row()).size());
   }
 
@@ -139,32 +139,32 @@ final class RepairPlanner {
   /// decide.
   private Optional<VolumeMove> move(VolumeStatus status) {
     if (status.row().striped()) {
-      return servesPartition(status, hosts.members(status.row()))
+      return isShortDueToPartition(status, hosts.members(status.row()))
           ? Optional.empty()
           : stripes.move(status);
     }
-    return copy(status).or(() -> stripes.move(status));
+    return planReplicatedMove(status).or(() -> stripes.move(status));
   }
 
-  private Optional<VolumeMove> copy(VolumeStatus status) {
+  private Optional<VolumeMove> planReplicatedMove(VolumeStatus status) {
     List<StorageHost> members = hosts.members(status.row());
     List<StorageHost> sources = sources(status);
     if (sources.isEmpty()
-        || servesPartition(status, members)
+        || isShortDueToPartition(status, members)
         || !members.stream()
             .allMatch(host -> host.lost() || (host.ready() && status.copy(host).isPresent()))) {
       return Optional.empty();
     }
     StoragePolicy policy = status.policy(hosts);
-    List<StorageHost> next = new ArrayList<>(ideal(status, policy, _ -> true));
-    boolean sound =
+    List<StorageHost> next = new ArrayList<>(idealMembers(status, policy, _ -> true));
+    boolean enoughReliableCopies =
         next.size() == hosts.target(policy)
             && next.stream().allMatch(host -> isReliable(status, host));
     for (StorageHost member : bestFirst(status, members)) {
       boolean needed =
           next.size() < hosts.target(policy)
               || mayHaveLastCopy(status, member)
-              || (!sound && member.ready());
+              || (!enoughReliableCopies && member.ready());
       if (needed && !next.contains(member)) {
         next.add(member);
       }
@@ -172,7 +172,7 @@ final class RepairPlanner {
     List<StorageHost> dropped =
         sources.stream()
             .filter(host ->
-                sound
+                enoughReliableCopies
                     && !next.contains(host)
                     && !host.failing(status.id())
                     && !mayHaveLastCopy(status, host))
@@ -191,7 +191,7 @@ final class RepairPlanner {
   /// Whether a volume deliberately has too few members, because a network partition keeps its
   /// writers from reaching all nodes. If a member were added, those writers would immediately need
   /// another volume.
-  private boolean servesPartition(VolumeStatus status, List<StorageHost> members) {
+  private boolean isShortDueToPartition(VolumeStatus status, List<StorageHost> members) {
     return hosts.partitions().any()
         && status.row().state() == Volume.State.OPEN
         && members.size() < hosts.target(status.policy(hosts))
@@ -233,7 +233,7 @@ final class RepairPlanner {
   }
 
   /// Returns the members that a volume should have, as far as suitable nodes exist.
-  private List<StorageHost> ideal(
+  private List<StorageHost> idealMembers(
       VolumeStatus status, StoragePolicy policy, Predicate<StorageHost> allowed) {
     List<StorageHost> staying =
         bestFirst(status, hosts.members(status.row())).stream()
@@ -287,10 +287,10 @@ final class RepairPlanner {
   private Optional<VolumeMove> balance(List<VolumeStatus> volumes) {
     List<StorageHost> byFill =
         hosts.where(host -> host.ready() && host.serving()).stream()
-            .sorted(Comparator.comparingDouble(host -> host.fill(0)))
+            .sorted(Comparator.comparingDouble(host -> host.usedFraction(0)))
             .toList();
     return byFill.stream()
-        .filter(to -> byFill.getLast().fill(0) - to.fill(0) > IMBALANCE)
+        .filter(to -> byFill.getLast().usedFraction(0) - to.usedFraction(0) > IMBALANCE)
         .flatMap(to ->
             volumes.stream().flatMap(status -> balance(status, byFill.getLast(), to).stream()))
         .findFirst();
@@ -313,7 +313,7 @@ final class RepairPlanner {
             && StorageHosts.domains(next) >= StorageHosts.domains(members)
             && !to.failing(row.id())
             && hasRoom(to, row.id())
-            && to.fill(bytes) < from.fill(-bytes);
+            && to.usedFraction(bytes) < from.usedFraction(-bytes);
     return useful ? Optional.of(move(status, row.policy(), next, List.of(from))) : Optional.empty();
   }
 }

@@ -21,7 +21,7 @@ final class RepairThrottle {
   private static final long LONGEST_PAUSE_NANOS = Duration.ofSeconds(30).toNanos();
 
   private final long bytesPerSecond;
-  private final Predicate<NodeId> inUse;
+  private final Predicate<NodeId> isBusy;
 
   @GuardedBy("this")
   private final Map<NodeId, Long> sentUntilNanos = new HashMap<>();
@@ -30,9 +30,9 @@ final class RepairThrottle {
   private final Map<NodeId, Long> receivedUntilNanos = new HashMap<>();
 
   /// @param bytesPerSecond the limit for each node and direction, or 0 for none
-  /// @param inUse tells whether a node is currently serving user requests or running tasks
-  RepairThrottle(long bytesPerSecond, Predicate<NodeId> inUse) {
-    this.inUse = inUse;
+  /// @param isBusy tells whether a node is currently serving user requests or running tasks
+  RepairThrottle(long bytesPerSecond, Predicate<NodeId> isBusy) {
+    this.isBusy = isBusy;
     this.bytesPerSecond = bytesPerSecond;
   }
 
@@ -54,8 +54,8 @@ final class RepairThrottle {
 
   /// Records the end of a transfer. If it competed with user requests, the next transfers of both
   /// nodes are delayed.
-  void giveWay(long startNanos, long nowNanos, NodeId from, NodeId to) {
-    if (!from.equals(to) && (inUse.test(from) || inUse.test(to))) {
+  void yieldToUsers(long startNanos, long nowNanos, NodeId from, NodeId to) {
+    if (!from.equals(to) && (isBusy.test(from) || isBusy.test(to))) {
       long pauseNanos = Math.min(PAUSE_FACTOR * (nowNanos - startNanos), LONGEST_PAUSE_NANOS);
       synchronized (this) {
         sentUntilNanos.merge(from, nowNanos + pauseNanos, Math::max);

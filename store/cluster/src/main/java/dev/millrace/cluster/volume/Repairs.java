@@ -34,7 +34,7 @@ final class Repairs {
   private static final Logger LOG = LoggerFactory.getLogger(Repairs.class);
 
   /// After n consecutive failures, a volume is skipped for n seconds, up to this limit.
-  private static final int LONGEST_REST_SECONDS = 60;
+  private static final int MAX_BACK_OFF_SECONDS = 60;
 
   /// The number of consecutive failures at which a repair is reported as a problem.
   private static final int REPORTED_FAILURES = 5;
@@ -43,7 +43,7 @@ final class Repairs {
   private static final int MAX_CLOSINGS = 32;
 
   /// The speed assumed for the time estimate until a repair has measured its own.
-  private static final double USUAL_BYTES_PER_SECOND = 50e6;
+  private static final double ASSUMED_BYTES_PER_SECOND = 50e6;
 
   /// How many of the most urgent waiting moves each step tries to start.
   private static final int MAX_RETRIED = 256;
@@ -110,7 +110,11 @@ final class Repairs {
       if (state == status.row().state() && !fence) {
         plannable.add(status);
       } else if (closings.tryAcquire()) {
-        start(threads, status.row(), () -> enter(status.row(), state, hosts), closings::release);
+        start(
+            threads,
+            status.row(),
+            () -> closeAndFence(status.row(), state, hosts),
+            closings::release);
       } else {
         worklist.defer(status.id());
       }
@@ -167,7 +171,7 @@ final class Repairs {
   }
 
   /// Moves a volume to a state that accepts no writes, and fences its members.
-  private void enter(Volume before, Volume.State state, StorageHosts hosts) {
+  private void closeAndFence(Volume before, Volume.State state, StorageHosts hosts) {
     boolean same = state == before.state() && hosts.epoch(before.id()) <= before.epoch();
     Volume row = same ? before : volumeTable.advance(before.next(state, before.members()), hosts);
     for (StorageHost member : VolumeLifecycle.unfenced(row, hosts)) {
@@ -200,8 +204,8 @@ final class Repairs {
   private void failed(VolumeId volume, String reason) {
     RetryState before = retries.get(volume);
     int count = before == null ? 1 : before.count() + 1;
-    long restNanos = TimeUnit.SECONDS.toNanos(Math.min(count, LONGEST_REST_SECONDS));
-    retries.put(volume, new RetryState(count, clock.nanoTime() + restNanos, reason));
+    long backOffNanos = TimeUnit.SECONDS.toNanos(Math.min(count, MAX_BACK_OFF_SECONDS));
+    retries.put(volume, new RetryState(count, clock.nanoTime() + backOffNanos, reason));
     LOG.warn("event=repair-stopped volume={} failures={} reason=\"{}\"", volume, count, reason);
   }
 
@@ -210,7 +214,7 @@ final class Repairs {
     Backlog next = backlog;
     long bytes = running.stream().mapToLong(Repair::bytesLeft).sum() + next.bytes();
     double speed = running.stream().mapToDouble(Repair::bytesPerSecond).sum();
-    long seconds = (long) Math.ceil(bytes / (speed > 0 ? speed : USUAL_BYTES_PER_SECOND));
+    long seconds = (long) Math.ceil(bytes / (speed > 0 ? speed : ASSUMED_BYTES_PER_SECOND));
     return new Redundancy.Repairing(
         running.size(), running.size() + next.volumes(), bytes, Duration.ofSeconds(seconds));
   }

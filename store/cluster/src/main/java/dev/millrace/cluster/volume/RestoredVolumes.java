@@ -58,12 +58,12 @@ final class RestoredVolumes implements VolumeRestorer {
   /// have some of the chunks.
   private static List<NodeId> members(Volume row, long bytes, StorageHosts hosts) {
     VolumeRequirement requirement = VolumeRequirement.of(row.policy(), Set.of(), hosts);
-    List<StorageHost> roomy =
+    List<StorageHost> hostsWithSpace =
         hosts.where(host ->
             host.roomBytes() + host.holding(row).map(Inventory.Holding::bytes).orElse(0L)
                 > bytes / row.policy().needed());
-    return requirement.isMetBy(row) && StorageHosts.ids(roomy).containsAll(row.members())
+    return requirement.isMetBy(row) && StorageHosts.ids(hostsWithSpace).containsAll(row.members())
         ? row.members()
-        : StorageHosts.ids(requirement.place(roomy, new SecureRandom()));
+        : StorageHosts.ids(requirement.place(hostsWithSpace, new SecureRandom()));
   }
 }

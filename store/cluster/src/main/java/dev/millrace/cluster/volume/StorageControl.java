@@ -36,20 +36,20 @@ final class StorageControl {
   private static final Logger LOG = LoggerFactory.getLogger(StorageControl.class);
 
   /// The interval between inventory requests to a node. Each of its volumes adds
-  /// [#PAUSE_PER_VOLUME].
-  private static final Duration PAUSE = Duration.ofSeconds(1);
+  /// [#POLL_INTERVAL_PER_VOLUME].
+  private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
-  private static final Duration PAUSE_PER_VOLUME = Duration.ofMillis(3);
+  private static final Duration POLL_INTERVAL_PER_VOLUME = Duration.ofMillis(3);
 
   private final Supplier<List<Member>> members;
   private final Supplier<Partitions> partitions;
   private final VolumeTable volumeTable;
   private final Function<NodeId, VolumeService> services;
   private final Clock clock;
-  private final Set<NodeId> asking = ConcurrentHashMap.newKeySet();
+  private final Set<NodeId> pollsInFlight = ConcurrentHashMap.newKeySet();
   private final Map<NodeId, Long> dueNanos = new ConcurrentHashMap<>();
 
-  private final AtomicLong questions = new AtomicLong();
+  private final AtomicLong requestCounter = new AtomicLong();
 
   @GuardedBy("this")
   private final Map<NodeId, Long> responded = new HashMap<>();
@@ -58,7 +58,7 @@ final class StorageControl {
   private final StorageHostTable table;
 
   @GuardedBy("this")
-  private List<Object> outline = List.of();
+  private List<Object> lastSummary = List.of();
 
   StorageControl(
       Supplier<List<Member>> members,
@@ -88,9 +88,9 @@ final class StorageControl {
     StorageHosts hosts = table.step(clock.nanoTime(), storing).with(partitions.get());
     List<Object> now =
         List.of(
-            hosts.partitions(), hosts.where(_ -> true).stream().map(StorageHost::outline).toList());
-    if (!now.equals(outline)) {
-      outline = now;
+            hosts.partitions(), hosts.where(_ -> true).stream().map(StorageHost::summary).toList());
+    if (!now.equals(lastSummary)) {
+      lastSummary = now;
       volumeTable.touchAll();
     }
     return hosts;
@@ -110,12 +110,12 @@ final class StorageControl {
   void step(Executor threads) {
     long now = clock.nanoTime();
     for (StorageHost host : hosts().where(host -> host.member().liveness() != Liveness.LOST)) {
-      if (now - dueNanos.getOrDefault(host.id(), now) >= 0 && asking.add(host.id())) {
+      if (now - dueNanos.getOrDefault(host.id(), now) >= 0 && pollsInFlight.add(host.id())) {
         threads.execute(() -> {
           try {
             requestInventory(host.id());
           } finally {
-            asking.remove(host.id());
+            pollsInFlight.remove(host.id());
           }
         });
       }
@@ -124,26 +124,28 @@ final class StorageControl {
 
   /// Asks a node for its inventory now.
   void requestInventory(NodeId node) {
-    long question = questions.incrementAndGet();
+    long requestNumber = requestCounter.incrementAndGet();
     try {
       Inventory inventory = at(node).inventory();
       dueNanos.put(
           node,
           clock.nanoTime()
-              + PAUSE.plus(PAUSE_PER_VOLUME.multipliedBy(inventory.volumes().size())).toNanos());
-      recordInventory(node, question, Optional.of(inventory));
+              + POLL_INTERVAL
+                  .plus(POLL_INTERVAL_PER_VOLUME.multipliedBy(inventory.volumes().size()))
+                  .toNanos());
+      recordInventory(node, requestNumber, Optional.of(inventory));
     } catch (MillraceException e) {
       if (dueNanos.remove(node) != null) {
         LOG.info("event=inventory-missing node={} reason=\"{}\"", node, e.getMessage());
       }
-      recordInventory(node, question, Optional.empty());
+      recordInventory(node, requestNumber, Optional.empty());
     }
   }
 
   /// Records an inventory, unless the response to a later request has already arrived.
   private synchronized void recordInventory(
-      NodeId node, long question, Optional<Inventory> inventory) {
-    if (responded.merge(node, question, Math::max) == question) {
+      NodeId node, long requestNumber, Optional<Inventory> inventory) {
+    if (responded.merge(node, requestNumber, Math::max) == requestNumber) {
       Optional<Inventory> before = table.recordInventory(clock.nanoTime(), node, inventory);
       if (before.isPresent() && inventory.isPresent()) {
         touchDifferent(before.get(), inventory.get());
@@ -172,7 +174,7 @@ final class StorageControl {
     NodeId node = part.node();
     try {
       at(node).open(part.stored(), epoch);
-      obeyed(node);
+      recordSuccess(node);
     } catch (MillraceException e) {
       if (e.code() == ErrorCode.TIMEOUT) {
         timedOut(node);
@@ -183,8 +185,8 @@ final class StorageControl {
     }
   }
 
-  private synchronized void obeyed(NodeId node) {
-    table.obeyed(clock.nanoTime(), node);
+  private synchronized void recordSuccess(NodeId node) {
+    table.recordSuccess(clock.nanoTime(), node);
   }
 
   private synchronized void timedOut(NodeId node) {

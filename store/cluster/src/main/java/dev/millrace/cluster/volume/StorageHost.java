@@ -32,7 +32,7 @@ record StorageHost(Member member, Presence presence, Optional<Inventory> invento
 
   /// Returns a summary that is compared to detect changes that affect all volumes. It leaves out
   /// the individual volumes that the node holds, and its exact free space.
-  List<Object> outline() {
+  List<Object> summary() {
     return List.of(
         member,
         presence,
@@ -78,7 +78,7 @@ record StorageHost(Member member, Presence presence, Optional<Inventory> invento
   }
 
   /// The disks that have space for another volume.
-  List<DiskInfo> roomyDisks() {
+  List<DiskInfo> disksWithSpace() {
     return disks().stream()
         .filter(disk ->
             disk.writable()
@@ -95,11 +95,13 @@ record StorageHost(Member member, Presence presence, Optional<Inventory> invento
   }
 
   long roomBytes() {
-    return roomyDisks().stream().mapToLong(disk -> disk.freeBytes() - disk.headRoomBytes()).sum();
+    return disksWithSpace().stream()
+        .mapToLong(disk -> disk.freeBytes() - disk.headRoomBytes())
+        .sum();
   }
 
   /// Returns the fraction of the node's disk space that would be in use if `moreBytes` were added.
-  double fill(long moreBytes) {
+  double usedFraction(long moreBytes) {
     return 1
         - (double) (roomBytes() - moreBytes)
             / Math.max(1, disks().stream().mapToLong(DiskInfo::capacityBytes).sum());

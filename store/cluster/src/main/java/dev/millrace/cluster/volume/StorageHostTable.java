@@ -27,7 +27,7 @@ final class StorageHostTable {
 
   /// How long a node is avoided after a request to it fails. The time doubles with each further
   /// failure.
-  private static final Duration FIRST_REST = Duration.ofMillis(500);
+  private static final Duration FIRST_BACK_OFF = Duration.ofMillis(500);
 
   private static final int MAX_DOUBLINGS = 5;
 
@@ -35,13 +35,13 @@ final class StorageHostTable {
     private Optional<Inventory> inventory = Optional.empty();
     private long readyNanos;
     private long presentNanos;
-    private long restEndNanos;
+    private long backOffEndNanos;
     private int failures;
 
     Row(long now) {
       readyNanos = now;
       presentNanos = now;
-      restEndNanos = now;
+      backOffEndNanos = now;
     }
   }
 
@@ -76,20 +76,20 @@ final class StorageHostTable {
         || (member.liveness() == Liveness.OPEN
             && row.inventory.isEmpty()
             && now - row.readyNanos >= UNRESPONSIVE_AFTER.toNanos())) {
-      boolean expected =
+      boolean mayReturn =
           member.standing() == Standing.SERVING && now - row.presentNanos < repairAfter.toNanos();
-      return expected ? Presence.LOST : Presence.GONE;
+      return mayReturn ? Presence.LOST : Presence.GONE;
     }
     row.presentNanos = now;
     if (member.liveness() == Liveness.OPEN
         && row.inventory.isPresent()
-        && now - row.restEndNanos >= 0) {
+        && now - row.backOffEndNanos >= 0) {
       row.readyNanos = now;
       return Presence.READY;
     }
     boolean brief =
         now - row.readyNanos < stretch.apply(WRITER_WAIT).toNanos()
-            && rest(row).compareTo(WRITER_WAIT) < 0;
+            && backOff(row).compareTo(WRITER_WAIT) < 0;
     return brief ? Presence.DOUBTFUL : Presence.AWAY;
   }
 
@@ -103,13 +103,13 @@ final class StorageHostTable {
     return before;
   }
 
-  void obeyed(long now, NodeId node) {
+  void recordSuccess(long now, NodeId node) {
     row(now, node).failures = 0;
   }
 
   void failed(long now, NodeId node) {
     Row row = row(now, node);
-    row.restEndNanos = now + rest(row).toNanos();
+    row.backOffEndNanos = now + backOff(row).toNanos();
     row.failures++;
   }
 
@@ -121,8 +121,8 @@ final class StorageHostTable {
     failed(now, node);
   }
 
-  private static Duration rest(Row row) {
-    return FIRST_REST.multipliedBy(1L << Math.min(row.failures, MAX_DOUBLINGS));
+  private static Duration backOff(Row row) {
+    return FIRST_BACK_OFF.multipliedBy(1L << Math.min(row.failures, MAX_DOUBLINGS));
   }
 
   private Row row(long now, NodeId node) {

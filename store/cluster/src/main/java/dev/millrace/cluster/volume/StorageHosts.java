@@ -31,21 +31,21 @@ final class StorageHosts {
   private final Map<NodeId, StorageHost> hosts = new LinkedHashMap<>();
   private final int domains;
   private final Partitions partitions;
-  private final @Nullable StorageHosts ofLeader;
+  private final @Nullable StorageHosts unadjusted;
 
   /// The shards that the nodes hold, by the volume that they belong to. Built on first use.
   private volatile @Nullable Map<VolumeId, List<VolumePart>> shards;
 
-  StorageHosts(List<StorageHost> all, Partitions partitions, @Nullable StorageHosts ofLeader) {
+  StorageHosts(List<StorageHost> all, Partitions partitions, @Nullable StorageHosts unadjusted) {
     this.partitions = partitions;
-    this.ofLeader = ofLeader;
+    this.unadjusted = unadjusted;
     all.forEach(host -> hosts.put(host.id(), host));
     this.domains =
         domains(all.stream().filter(host -> host.member().standing() != Standing.DRAINED).toList());
   }
 
-  StorageHosts with(Partitions cuts) {
-    return cuts.any() ? new StorageHosts(where(_ -> true), cuts, null) : this;
+  StorageHosts with(Partitions newPartitions) {
+    return newPartitions.any() ? new StorageHosts(where(_ -> true), newPartitions, null) : this;
   }
 
   Partitions partitions() {
@@ -79,7 +79,7 @@ final class StorageHosts {
 
   /// Returns the snapshot without the adjustments of [#seenBy].
   StorageHosts asLeaderSees() {
-    return ofLeader == null ? this : ofLeader;
+    return unadjusted == null ? this : unadjusted;
   }
 
   /// Returns the number of failure domains. A lost domain counts until its nodes are removed or
@@ -101,7 +101,7 @@ final class StorageHosts {
   }
 
   /// Whether a node reports a disk that is absent.
-  boolean lackDisks() {
+  boolean anyDiskAbsent() {
     return hosts.values().stream().anyMatch(host -> !host.absentDisks().isEmpty());
   }
 
@@ -210,19 +210,20 @@ final class StorageHosts {
 
   /// Returns the nodes that accept writes, in a random order weighted by free space.
   List<StorageHost> byRoom(RandomGenerator random) {
-    return VolumePlacement.byRoom(where(StorageHost::takesWrites), StorageHost::roomBytes, random);
+    return VolumePlacement.shuffleByFreeSpace(
+        where(StorageHost::takesWrites), StorageHost::roomBytes, random);
   }
 
   /// Explains why a policy can't currently have all its copies.
   String shortfallReasons() {
     List<String> reasons =
         where(host -> !host.takesWrites() && host.member().standing() != Standing.DRAINED).stream()
-            .map(this::obstacle)
+            .map(this::whyNoWrites)
             .toList();
     return reasons.isEmpty() ? "the cluster has too few storage nodes" : String.join(", ", reasons);
   }
 
-  private String obstacle(StorageHost host) {
+  private String whyNoWrites(StorageHost host) {
     String node = "node " + host.id().brief();
     if (partitions.hung().contains(host.id())) {
       return node + " has an unresponsive disk";

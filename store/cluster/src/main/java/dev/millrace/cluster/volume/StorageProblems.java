@@ -35,17 +35,19 @@ final class StorageProblems {
     List<Problem> problems = new ArrayList<>();
     problems.addAll(missingKeys(reading));
     lostVersions(reading, hosts).ifPresent(problems::add);
-    long chunked = figures.belowTarget() - figures.inlineShort();
+    long chunkedBelowTarget = figures.belowTarget() - figures.inlineShort();
     // A node that is down or unreachable is already reported as a problem, and explains the missing
     // copies.
     boolean explained =
         hosts.partitions().any()
-            || hosts.lackDisks()
+            || hosts.anyDiskAbsent()
             || !hosts.where(host -> host.member().liveness() == Liveness.LOST).isEmpty();
-    if (chunked > 0 && !repairing && !reading.counting() && !explained) {
+    if (chunkedBelowTarget > 0 && !repairing && !reading.counting() && !explained) {
       problems.add(
           new Problem(
-              "copies of " + versions(chunked) + " are missing, and no repair is running",
+              "copies of "
+                  + versions(chunkedBelowTarget)
+                  + " are missing, and no repair is running",
               hosts.where(StorageHost::lost).isEmpty()
                   ? "if this persists, free up space, add a node on another machine, or lower the bucket's policy with 'millrace policy'"
                   : "start the lost nodes; otherwise their copies are rebuilt after the cluster.repair-after delay, if other machines have the space",
@@ -56,7 +58,7 @@ final class StorageProblems {
           new Problem(
               "the catalog has too few copies, and it holds the contents of small files (%s)"
                   .formatted(versions(figures.inlineShort())),
-              moreMasters(hosts, masters),
+              adviceToAddMasters(hosts, masters),
               false));
     }
     for (StorageHost host : hosts.where(host -> host.member().liveness() == Liveness.OPEN)) {
@@ -64,7 +66,7 @@ final class StorageProblems {
       fullHeap(host, "node " + host.id().brief()).ifPresent(problems::add);
       ofNode(host).ifPresent(problems::add);
     }
-    overdue(reading, hosts).ifPresent(problems::add);
+    overdueScrubs(reading, hosts).ifPresent(problems::add);
     fewDomains(hosts).ifPresent(problems::add);
     return problems;
   }
@@ -97,7 +99,7 @@ final class StorageProblems {
         }
       }
     }
-    overdue(reading, hosts).ifPresent(problems::add);
+    overdueScrubs(reading, hosts).ifPresent(problems::add);
     return problems;
   }
 
@@ -130,7 +132,7 @@ final class StorageProblems {
 
   /// Advises deleting the lost versions only if no known disk could bring them back.
   private static String remedyForLosses(Ledger.Reading reading, StorageHosts hosts) {
-    if (hosts.lackDisks()) {
+    if (hosts.anyDiskAbsent()) {
       return "mount the absent disks first: these versions may be intact on them, so keep them";
     }
     if (!hosts.where(StorageHost::lost).isEmpty()) {
@@ -153,15 +155,16 @@ final class StorageProblems {
 
   /// Returns a problem for each of a node's absent disks.
   ///
-  /// @param whose the text to insert after a disk's path
-  /// @param where the text to insert after the suggested command
-  private static List<Problem> absentDisks(StorageHost host, String whose, String where) {
+  /// @param diskSuffix the text to insert after a disk's path
+  /// @param commandSuffix the text to insert after the suggested command
+  private static List<Problem> absentDisks(
+      StorageHost host, String diskSuffix, String commandSuffix) {
     return host.absentDisks().stream()
         .map(disk ->
             new Problem(
-                "disk " + disk.path() + whose + " is absent",
+                "disk " + disk.path() + diskSuffix + " is absent",
                 "mount or reconnect it, then restart the node if it is running, even if the folder is already visible; if it is permanently lost, run 'millrace disks remove %s'%s"
-                    .formatted(disk.path(), where),
+                    .formatted(disk.path(), commandSuffix),
                 false))
         .toList();
   }
@@ -181,7 +184,7 @@ final class StorageProblems {
   }
 
   /// Reports overdue scrubs (integrity checks), which keep the ledger's figures provisional.
-  private static Optional<Problem> overdue(Ledger.Reading reading, StorageHosts hosts) {
+  private static Optional<Problem> overdueScrubs(Ledger.Reading reading, StorageHosts hosts) {
     boolean any =
         hosts.where(_ -> reading.counting()).stream()
             .flatMap(host -> host.inventory().stream())
@@ -248,7 +251,7 @@ final class StorageProblems {
         >= WANTED_MASTERS;
   }
 
-  private static String moreMasters(StorageHosts hosts, List<Member> masters) {
+  private static String adviceToAddMasters(StorageHosts hosts, List<Member> masters) {
     Set<String> domains =
         masters.stream().map(Member::domain).collect(Collectors.toCollection(HashSet::new));
     List<String> added = new ArrayList<>();

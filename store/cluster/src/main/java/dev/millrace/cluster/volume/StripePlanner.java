@@ -53,15 +53,15 @@ final class StripePlanner {
     Optional<StoragePolicy> conversion =
         status.conversion(hosts).filter(next -> mayConvert(status, next));
     if ((!row.striped() && conversion.isEmpty() && hosts.shards(row.id()).isEmpty())
-        || !isCounted(status)) {
+        || !hasCurrentChunkCounts(status)) {
       return Optional.empty();
     }
     return repair(status)
         .or(() -> conversion.flatMap(policy -> convert(status, policy)))
-        .or(() -> clear(status));
+        .or(() -> planStrayDeletion(status));
   }
 
-  private boolean isCounted(VolumeStatus status) {
+  private boolean hasCurrentChunkCounts(VolumeStatus status) {
     return status.count().filter(count -> count.epoch() == status.row().epoch()).isPresent()
         && hosts.members(status.row()).stream()
             .allMatch(host -> host.lost() || (host.ready() && status.copy(host).isPresent()));
@@ -120,7 +120,7 @@ final class StripePlanner {
     // While files are unreadable, don't wait for a lost member if a stray has its shards.
     boolean awaited =
         member.presence() == StorageHost.Presence.LOST
-            && (status.unreadableCount() == 0 || !isHeld(shard));
+            && (status.unreadableCount() == 0 || !isOnReadyNode(shard));
     return member.serving()
         && (member.ready() || awaited)
         && !member.failing(shard.stored())
@@ -146,13 +146,13 @@ final class StripePlanner {
   /// Whether a new member could obtain any shards, by copying or by decoding.
   private boolean canSupply(VolumeStatus status, Shard shard) {
     long ready = hosts.members(status.row()).stream().filter(StorageHost::ready).count();
-    return isHeld(shard)
+    return isOnReadyNode(shard)
         || (ready >= shard.policy().data()
             && (status.unused()
                 || status.unreadableCount() < status.count().orElseThrow().named()));
   }
 
-  private boolean isHeld(Shard shard) {
+  private boolean isOnReadyNode(Shard shard) {
     return !hosts.where(host -> host.ready() && host.holding(shard.stored()).isPresent()).isEmpty();
   }
 
@@ -251,7 +251,7 @@ final class StripePlanner {
   /// - D comes back with an old shard 1. The move fills B, and then deletes the shard of D.
   /// - E still has a whole copy from before a conversion. The move fills A, B and C, and then
   ///   deletes the copy of E. While one of the three is lost, the copy stays.
-  private Optional<VolumeMove> clear(VolumeStatus status) {
+  private Optional<VolumeMove> planStrayDeletion(VolumeStatus status) {
     Volume row = status.row();
     Volume next = row.next(row.state(), row.members());
     // RepairPlanner clears the stray copies of a volume that is not striped.
@@ -262,7 +262,7 @@ final class StripePlanner {
     Set<VolumePart> filled = new LinkedHashSet<>();
     for (VolumePart stray : strays) {
       List<VolumePart> replacements = StripeMove.replacing(next, stray);
-      if (replacements.stream().allMatch(this::isSound)) {
+      if (replacements.stream().allMatch(this::isOnHealthyNode)) {
         filled.addAll(replacements);
       }
     }
@@ -292,11 +292,11 @@ final class StripePlanner {
   private List<VolumePart> strays(Volume row) {
     List<VolumePart> members = VolumePart.of(row);
     return hosts.parts(row.id()).stream()
-        .filter(part -> !members.contains(part) && isSound(part))
+        .filter(part -> !members.contains(part) && isOnHealthyNode(part))
         .toList();
   }
 
-  private boolean isSound(VolumePart part) {
+  private boolean isOnHealthyNode(VolumePart part) {
     return hosts
         .host(part.node())
         .filter(host -> host.ready() && !host.failing(part.stored()))
@@ -312,16 +312,16 @@ final class StripePlanner {
         || !row.members().contains(from.id())
         || row.members().contains(to.id())
         || domains(members).size() < row.policy().members()
-        || !isCounted(status)) {
+        || !hasCurrentChunkCounts(status)) {
       return Optional.empty();
     }
     VolumePart part = new VolumePart(to.id(), row.storedAs(from.id()));
     long bytes = partBytes(row);
     boolean useful =
         hosts.members(row).stream().allMatch(status::completeAt)
-            && isSound(part)
+            && isOnHealthyNode(part)
             && hasRoom(to, row, part.stored())
-            && to.fill(bytes) < from.fill(-bytes);
+            && to.usedFraction(bytes) < from.usedFraction(-bytes);
     return useful
         ? Optional.of(move(status, row.next(row.state(), members), List.of(part)))
         : Optional.empty();

@@ -72,7 +72,7 @@ final class StripeRepair {
     require(
         unreadable <= (converts ? 0 : knownUnreadable), "more chunks are damaged than was known");
     failed.forEach((part, chunks) -> {
-      ChunkSet due = wanted.plus(after.named()).within(after.obtainable(part));
+      ChunkSet due = wanted.plus(after.named()).intersection(after.obtainable(part));
       // A disk with intermittent faults may list a chunk that it has just failed to read.
       require(
           due.minus(after.at(part).minus(chunks)).isEmpty(),
@@ -87,7 +87,7 @@ final class StripeRepair {
                 move.next().members(),
                 row.state(),
                 row.epoch() + 1));
-    move.dropped().forEach(part -> release(part, next, before, after));
+    move.dropped().forEach(part -> requireSafeToDelete(part, next, before, after));
     move.dropped().forEach(part -> storage.at(part.node()).drop(part.stored(), next.epoch()));
   }
 
@@ -98,31 +98,37 @@ final class StripeRepair {
   private ChunkSet fill(VolumePart part, Volume row, ChunkSet wanted, StripeSurvey survey) {
     boolean verify = !move.dropped().isEmpty() || !VolumePart.of(row).contains(part);
     ChunkSet left =
-        wanted.within(survey.obtainable(part)).minus(verify ? ChunkSet.EMPTY : survey.at(part));
+        wanted
+            .intersection(survey.obtainable(part))
+            .minus(verify ? ChunkSet.EMPTY : survey.at(part));
     VolumeService node = storage.at(part.node());
     List<VolumePart> others = move.sources().stream().filter(it -> !it.equals(part)).toList();
     storage.open(part, row.epoch()); // Safe: no writer has a lease for this epoch.
-    for (VolumePart twin : others) {
-      if (twin.stored().equals(part.stored())) {
-        ChunkSet offered = left.within(survey.at(twin));
+    for (VolumePart sameShardSource : others) {
+      if (sameShardSource.stored().equals(part.stored())) {
+        ChunkSet offered = left.intersection(survey.at(sameShardSource));
         left =
             left.minus(offered)
                 .plus(
                     inBatches(
                         offered,
                         part,
-                        List.of(twin),
-                        batch -> node.pull(part.stored(), row.epoch(), batch, twin.node())));
+                        List.of(sameShardSource),
+                        batch ->
+                            node.pull(part.stored(), row.epoch(), batch, sameShardSource.node())));
       }
     }
-    List<VolumePart> read =
+    List<VolumePart> sourceParts =
         others.stream()
             .filter(it -> !survey.at(it).isEmpty())
             .limit(row.policy().needed())
             .toList();
     left =
         inBatches(
-            left, part, read, batch -> node.rebuild(part.stored(), row.epoch(), batch, others));
+            left,
+            part,
+            sourceParts,
+            batch -> node.rebuild(part.stored(), row.epoch(), batch, others));
     node.seal(part.stored(), row.epoch());
     return left;
   }
@@ -130,34 +136,37 @@ final class StripeRepair {
   /// Has a node fetch chunks in batches, throttled to the repair rate, and returns the chunks that
   /// are still missing.
   ///
-  /// @param read the parts that are expected to send data
-  /// @param order processes one batch, and returns its chunks that are still missing
+  /// @param sourceParts the parts that are expected to send data
+  /// @param fetchBatch processes one batch, and returns its chunks that are still missing
   private ChunkSet inBatches(
-      ChunkSet chunks, VolumePart to, List<VolumePart> read, UnaryOperator<ChunkSet> order) {
+      ChunkSet chunks,
+      VolumePart to,
+      List<VolumePart> sourceParts,
+      UnaryOperator<ChunkSet> fetchBatch) {
     StorageHosts hosts = storage.hosts();
     long partBytes =
         1
-            + read.stream()
+            + sourceParts.stream()
                 .flatMap(part -> hosts.holding(part).stream())
                 .mapToLong(held -> held.bytes() / Math.max(1, held.chunks()))
                 .max()
                 .orElse(0);
-    long chunkBytes = partBytes * Math.max(1, read.size());
-    boolean copied = read.stream().allMatch(part -> part.stored().equals(to.stored()));
+    long chunkBytes = partBytes * Math.max(1, sourceParts.size());
+    boolean copied = sourceParts.stream().allMatch(part -> part.stored().equals(to.stored()));
     ChunkSet missing = ChunkSet.EMPTY;
     for (ChunkSet batch :
         chunks.parts(Math.clamp(throttle.batchBytes() / chunkBytes, 1, MAX_BATCH_CHUNKS))) {
       Duration pause = Duration.ZERO;
-      for (VolumePart source : read) {
+      for (VolumePart source : sourceParts) {
         Duration wait =
             throttle.reserve(clock.nanoTime(), source.node(), to.node(), batch.size() * partBytes);
         pause = wait.compareTo(pause) > 0 ? wait : pause;
       }
       Waits.pause("repair", pause);
       long startNanos = clock.nanoTime();
-      ChunkSet failed = order.apply(batch);
-      read.forEach(
-          source -> throttle.giveWay(startNanos, clock.nanoTime(), source.node(), to.node()));
+      ChunkSet failed = fetchBatch.apply(batch);
+      sourceParts.forEach(
+          source -> throttle.yieldToUsers(startNanos, clock.nanoTime(), source.node(), to.node()));
       copiedBytes.addAndGet(
           (batch.size() - failed.size())
               * chunkBytes
@@ -169,7 +178,8 @@ final class StripeRepair {
 
   /// Checks that a part can safely be deleted. Any uncommitted chunk that only this part has is
   /// condemned, which means that the catalog will refuse to commit it.
-  private void release(VolumePart part, Volume next, StripeSurvey before, StripeSurvey after) {
+  private void requireSafeToDelete(
+      VolumePart part, Volume next, StripeSurvey before, StripeSurvey after) {
     ChunkSet replaced = after.atAll(StripeMove.replacing(move.next(), part));
     boolean damaged =
         storage.hosts().holding(part).filter(held -> held.damaged() > 0).isPresent()
@@ -180,8 +190,9 @@ final class StripeRepair {
     // Close the part to writes again. A disk that was too full to record this the first time may
     // have accepted writes since its chunks were listed.
     storage.at(part.node()).seal(part.stored(), next.epoch());
-    ChunkSet last = storage.at(part.node()).census(part.stored(), after.at(part)).minus(replaced);
-    for (ChunkSet page : last.parts(Limits.PAGE_ENTRIES)) {
+    ChunkSet onlyInThisPart =
+        storage.at(part.node()).census(part.stored(), after.at(part)).minus(replaced);
+    for (ChunkSet page : onlyInThisPart.parts(Limits.PAGE_ENTRIES)) {
       int condemned = catalog.execute(new CatalogCommand.CondemnChunks(page.ids(next.id()))).size();
       require(
           condemned == page.size(),

@@ -27,7 +27,7 @@ record StripeSurvey(ChunkSet named, Map<VolumePart, ChunkSet> held) {
     ChunkSet named = ChunkSurvey.named(volume, catalog);
     Map<VolumePart, ChunkSet> held = new LinkedHashMap<>();
     parts.forEach(part -> held.put(part, storage.at(part.node()).census(part.stored(), named)));
-    return new StripeSurvey(named.within(ChunkSurvey.named(volume, catalog)), held);
+    return new StripeSurvey(named.intersection(ChunkSurvey.named(volume, catalog)), held);
   }
 
   ChunkSet at(VolumePart part) {

@@ -39,7 +39,7 @@ final class VolumeAllocator implements VolumeLeases {
   private static final Logger LOG = LoggerFactory.getLogger(VolumeAllocator.class);
 
   /// Once a policy has this many open volumes, no more are opened just to use idle disks.
-  private static final int MAX_SPREAD = 16;
+  private static final int MAX_OPEN_VOLUMES = 16;
 
   private static final Duration LEASE = Duration.ofMinutes(10);
 
@@ -47,9 +47,9 @@ final class VolumeAllocator implements VolumeLeases {
   private final StorageControl storage;
   private final Clock clock;
   private final AtomicInteger turn = new AtomicInteger();
-  private final ReentrantLock opening = new ReentrantLock();
+  private final ReentrantLock openingLock = new ReentrantLock();
 
-  @GuardedBy("opening")
+  @GuardedBy("openingLock")
   private final RandomGenerator random;
 
   /// A volume that can be leased, because all its members have opened it in this term.
@@ -94,24 +94,26 @@ final class VolumeAllocator implements VolumeLeases {
         Optional.of(writer));
   }
 
-  private VolumeLease open(Supplier<VolumeRequirement> needs, Optional<NodeId> writer) {
+  private VolumeLease open(
+      Supplier<VolumeRequirement> currentRequirement, Optional<NodeId> writer) {
     volumeTable.load();
-    VolumeRequirement requirement = needs.get();
+    VolumeRequirement requirement = currentRequirement.get();
     List<Volume> offered = offered(requirement);
     if (offered.isEmpty()) {
-      opening.lock();
+      openingLock.lock();
       try {
-        requirement = needs.get();
+        requirement = currentRequirement.get();
         offered = offered(requirement);
         offered =
             offered.isEmpty()
                 ? List.of(openAnother(requirement, requirement.nodes(), writer))
                 : offered;
       } finally {
-        opening.unlock();
+        openingLock.unlock();
       }
-    } else if (offered.size() < MAX_SPREAD && !requirement.idle(offered).isEmpty()) {
-      widen(requirement, writer);
+    } else if (offered.size() < MAX_OPEN_VOLUMES
+        && !requirement.nodesWithIdleDisks(offered).isEmpty()) {
+      openVolumeOnIdleDisks(requirement, writer);
     }
     Volume row = offered.get(Math.floorMod(turn.getAndIncrement(), offered.size()));
     return new VolumeLease(
@@ -124,24 +126,24 @@ final class VolumeAllocator implements VolumeLeases {
   }
 
   /// Opens one more volume, to put idle disks to use. Other writers don't wait for this.
-  private void widen(VolumeRequirement requirement, Optional<NodeId> writer) {
-    if (!opening.tryLock()) {
+  private void openVolumeOnIdleDisks(VolumeRequirement requirement, Optional<NodeId> writer) {
+    if (!openingLock.tryLock()) {
       return;
     }
     try {
-      List<StorageHost> idle = requirement.idle(offered(requirement));
+      List<StorageHost> idle = requirement.nodesWithIdleDisks(offered(requirement));
       if (!idle.isEmpty()) {
         openAnother(requirement, idle, writer);
       }
     } catch (MillraceException e) {
       LOG.info("event=volume-not-opened reason=\"{}\"", e.getMessage());
     } finally {
-      opening.unlock();
+      openingLock.unlock();
     }
   }
 
   /// Opens a volume on at least one of the idle nodes, reopening an existing volume if possible.
-  @GuardedBy("opening")
+  @GuardedBy("openingLock")
   private Volume openAnother(
       VolumeRequirement requirement, List<StorageHost> idle, Optional<NodeId> writer) {
     // Use the leader's view, so that an existing volume keeps members that only this writer can't
@@ -162,16 +164,16 @@ final class VolumeAllocator implements VolumeLeases {
       }
     }
     List<StorageHost> members = new ArrayList<>(requirement.place(idle, random));
-    int own = writer.map(StorageHosts.ids(members)::indexOf).orElse(-1);
-    if (own >= 0 && requirement.policy() instanceof StoragePolicy.Erasure erasure) {
+    int writerPosition = writer.map(StorageHosts.ids(members)::indexOf).orElse(-1);
+    if (writerPosition >= 0 && requirement.policy() instanceof StoragePolicy.Erasure erasure) {
       // Give the writer's own node the last data shard, which is sent at the same time as the
       // parity. Sending both would saturate the writer's network link, and delay the
       // acknowledgements for its own input.
-      Collections.swap(members, own, erasure.data() - 1);
+      Collections.swap(members, writerPosition, erasure.data() - 1);
     }
     return offer(() -> {
       Volume row = volumeTable.create(requirement.policy(), StorageHosts.ids(members));
-      volumeTable.counted(
+      volumeTable.recordCensus(
           row.id(),
           new ChunkSurvey(ChunkSet.EMPTY, Map.of()).count(row, members, 0, clock.nanoTime()));
       return row;
@@ -211,13 +213,13 @@ final class VolumeAllocator implements VolumeLeases {
       return;
     }
     Volume row = offer.row();
-    boolean ofDisk =
+    boolean isDiskError =
         reason == ErrorCode.DISK_FULL
             || reason == ErrorCode.READ_ONLY
             || reason == ErrorCode.IO_ERROR;
     boolean full = reason == ErrorCode.VOLUME_FULL;
     boolean close =
-        ofDisk
+        isDiskError
             || full
             || reason == ErrorCode.STALE_EPOCH
             || offer.complaints().incrementAndGet() > 1
@@ -226,11 +228,11 @@ final class VolumeAllocator implements VolumeLeases {
       return;
     }
     // Hold the lock, or another writer could reopen the volume before its row marks it as full.
-    opening.lock();
+    openingLock.lock();
     try {
       if (offers.remove(row.id(), offer) && volumeTable.isCurrent(row)) {
         LOG.info("event=volume-left volume={} node={} code={}", row.id(), member, reason);
-        if (ofDisk) {
+        if (isDiskError) {
           storage.failed(member);
         }
         volumeTable.change(
@@ -239,7 +241,7 @@ final class VolumeAllocator implements VolumeLeases {
     } catch (MillraceException e) {
       LOG.info("event=volume-not-closed volume={} reason=\"{}\"", row.id(), e.getMessage());
     } finally {
-      opening.unlock();
+      openingLock.unlock();
     }
   }
 }

@@ -61,7 +61,7 @@ import java.util.random.RandomGenerator;
 /// a new leader rediscovers everything else.
 public final class VolumeController implements VolumeLeases, RedundancyControl, Registration {
 
-  private static final int RECOUNTS = 10;
+  private static final int MAX_RECOUNTS = 10;
 
   /// A background task, whose step is run repeatedly by one thread.
   record Loop(Duty duty, Runnable step) {}
@@ -199,10 +199,10 @@ public final class VolumeController implements VolumeLeases, RedundancyControl, 
   }
 
   private List<Member> masters() {
-    List<NodeId> seated = voters.get();
+    List<NodeId> voterIds = voters.get();
     return memberRegistry.nodes().stream()
         .map(NodeStatus::member)
-        .filter(member -> seated.contains(member.id()))
+        .filter(member -> voterIds.contains(member.id()))
         .toList();
   }
 
@@ -235,7 +235,7 @@ public final class VolumeController implements VolumeLeases, RedundancyControl, 
 
     @Override
     public void demanded(VolumeId id, RedundancyDemand demand) {
-      volumeTable.demanded(id, demand);
+      volumeTable.recordDemand(id, demand);
     }
   }
 
@@ -270,7 +270,7 @@ public final class VolumeController implements VolumeLeases, RedundancyControl, 
   }
 
   @Override
-  public void admit(StoragePolicy policy) {
+  public void requireSupported(StoragePolicy policy) {
     int domains = StorageHosts.domains(storage.hosts().where(StorageHost::serving));
     if (policy instanceof StoragePolicy.Erasure && policy.members() > domains) {
       throw new MillraceException(
@@ -292,11 +292,12 @@ public final class VolumeController implements VolumeLeases, RedundancyControl, 
 
   /// Returns the ledger's figures and problems.
   ///
-  /// @param current whether to query the nodes first, and wait until their responses are counted. A
-  ///   volume under repair is counted only afterwards, so the figures may still be `counting`
-  public LedgerReport report(boolean current) {
-    if (current) {
-      for (int attempt = 1; recount().counting() && attempt < RECOUNTS; attempt++) {
+  /// @param recountFirst whether to query the nodes first, and wait until their responses are
+  ///   counted. A volume under repair is counted only afterwards, so the figures may still be
+  ///   `counting`
+  public LedgerReport report(boolean recountFirst) {
+    if (recountFirst) {
+      for (int attempt = 1; recount().counting() && attempt < MAX_RECOUNTS; attempt++) {
         Waits.pause("count", Duty.LEDGER.period());
       }
     }
@@ -317,7 +318,7 @@ public final class VolumeController implements VolumeLeases, RedundancyControl, 
   }
 
   /// Whether any node was serving user requests or running tasks at its last heartbeat.
-  public boolean hasUsers() {
+  public boolean isAnyNodeBusy() {
     return memberRegistry.nodes().stream()
         .anyMatch(node -> memberRegistry.isBusy(node.member().id()));
   }

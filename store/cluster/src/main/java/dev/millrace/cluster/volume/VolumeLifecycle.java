@@ -33,7 +33,7 @@ final class VolumeLifecycle {
     }
     return switch (status.row().state()) {
       case OPEN ->
-          members.size() == status.row().members().size() && inOrder(status, members, hosts)
+          members.size() == status.row().members().size() && mayAcceptWrites(status, members, hosts)
               ? Volume.State.OPEN
               : Volume.State.CLOSED;
       case CLOSED, LOST -> Volume.State.CLOSED;
@@ -41,7 +41,7 @@ final class VolumeLifecycle {
     };
   }
 
-  private static boolean inOrder(
+  private static boolean mayAcceptWrites(
       VolumeStatus status, List<StorageHost> members, StorageHosts hosts) {
     // A replicated volume that is waiting to be erasure-coded must take no new chunks, because they
     // could prevent the conversion.
@@ -60,10 +60,10 @@ final class VolumeLifecycle {
     Volume row = status.row();
     List<StorageHost> members =
         hosts.members(row).stream().filter(StorageHost::takesWrites).toList();
-    if (row.state() == Volume.State.SEALED || !inOrder(status, members, hosts)) {
+    if (row.state() == Volume.State.SEALED || !mayAcceptWrites(status, members, hosts)) {
       return List.of();
     }
-    boolean fit =
+    boolean canReopen =
         members.size() == row.members().size()
             ? members.stream()
                 .allMatch(host -> status.completeAt(host) || host.holding(row).isPresent())
@@ -71,7 +71,7 @@ final class VolumeLifecycle {
                 && hosts.bytes(row.id()) < SMALL_BYTES
                 && members.stream().allMatch(status::completeAt)
                 && hosts.members(row).stream().filter(StorageHost::ready).count() == members.size();
-    return fit ? members : List.of();
+    return canReopen ? members : List.of();
   }
 
   /// Returns the members that would still accept writes although the volume isn't open, because

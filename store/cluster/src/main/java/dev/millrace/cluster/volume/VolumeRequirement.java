@@ -30,10 +30,10 @@ record VolumeRequirement(
     int copies = hosts.copies(policy, possible);
     int minimum = policy.minimum(hosts.domains());
     if (copies < minimum) {
-      boolean full =
+      boolean limitedBySpace =
           hosts.copies(policy, hosts.where(host -> host.ready() && host.serving())) >= minimum;
       throw new MillraceException(
-          full ? ErrorCode.DISK_FULL : ErrorCode.UNAVAILABLE,
+          limitedBySpace ? ErrorCode.DISK_FULL : ErrorCode.UNAVAILABLE,
           "write: %s of %s%s are possible, and %s needs at least %s (%s): "
                   .formatted(
                       copies,
@@ -42,7 +42,7 @@ record VolumeRequirement(
                       policy,
                       minimum,
                       hosts.shortfallReasons())
-              + (full
+              + (limitedBySpace
                   ? "free up space, add a disk or add a node"
                   : "start the missing nodes, or add a node"));
     }
@@ -69,27 +69,27 @@ record VolumeRequirement(
 
   /// Returns the nodes that have more disks than open volumes. Returns none while the target can't
   /// be met, because each extra volume would need a repair later.
-  List<StorageHost> idle(List<Volume> open) {
+  List<StorageHost> nodesWithIdleDisks(List<Volume> open) {
     return copies < hosts.target(policy) || !nodes.stream().allMatch(StorageHost::ready)
         ? List.of()
         : nodes.stream()
             .filter(host ->
                 open.stream().filter(row -> row.members().contains(host.id())).count()
-                    < host.roomyDisks().size())
+                    < host.disksWithSpace().size())
             .toList();
   }
 
   /// Chooses the nodes for a new volume.
   ///
-  /// @param first the nodes to prefer
+  /// @param preferredNodes the nodes to prefer
   /// @throws MillraceException UNAVAILABLE while a required node is not responding
-  List<StorageHost> place(List<StorageHost> first, RandomGenerator random) {
+  List<StorageHost> place(List<StorageHost> preferredNodes, RandomGenerator random) {
     List<StorageHost> members =
         hosts.spread(
             policy,
             hosts.byRoom(random).stream()
                 .filter(nodes::contains)
-                .sorted(Comparator.comparing(host -> !first.contains(host)))
+                .sorted(Comparator.comparing(host -> !preferredNodes.contains(host)))
                 .toList());
     if (members.size() < copies) {
       throw new MillraceException(

@@ -84,9 +84,9 @@ record VolumeStatus(Volume row, Optional<CensusResult> count, RedundancyDemand d
     return !isReadable(chunk, holders(hosts, copy -> copy.has(chunk.chunk().local())));
   }
 
-  private List<StorageHost> holders(StorageHosts hosts, Predicate<CensusResult.Copy> good) {
+  private List<StorageHost> holders(StorageHosts hosts, Predicate<CensusResult.Copy> isGoodCopy) {
     return hosts.members(row).stream()
-        .filter(host -> !host.lost() && copy(host).map(good::test).orElse(true))
+        .filter(host -> !host.lost() && copy(host).map(isGoodCopy::test).orElse(true))
         .toList();
   }
 
@@ -120,9 +120,9 @@ record VolumeStatus(Volume row, Optional<CensusResult> count, RedundancyDemand d
   /// Returns the policy to convert the volume to, if meeting it requires splitting chunks into
   /// stripes or reassembling them.
   Optional<StoragePolicy> conversion(StorageHosts hosts) {
-    StoragePolicy wanted = wanted(hosts);
-    return StoragePolicy.needsConversion(row.policy(), wanted)
-        ? Optional.of(wanted)
+    StoragePolicy targetPolicy = wanted(hosts);
+    return StoragePolicy.needsConversion(row.policy(), targetPolicy)
+        ? Optional.of(targetPolicy)
         : Optional.empty();
   }
 
@@ -161,24 +161,24 @@ record VolumeStatus(Volume row, Optional<CensusResult> count, RedundancyDemand d
 
   /// Returns how far the volume falls short of a policy's copies, if at all. As with a write, a
   /// member that is temporarily unavailable doesn't count.
-  Optional<Shortfall> shortfall(StoragePolicy wanted, StorageHosts hosts) {
-    boolean shards = wanted instanceof StoragePolicy.Erasure;
-    if (StoragePolicy.needsConversion(row.policy(), wanted)) {
+  Optional<Shortfall> shortfall(StoragePolicy targetPolicy, StorageHosts hosts) {
+    boolean shards = targetPolicy instanceof StoragePolicy.Erasure;
+    if (StoragePolicy.needsConversion(row.policy(), targetPolicy)) {
       return Optional.of(
-          new Shortfall(0, hosts.target(wanted), "it is stored as " + row.policy(), shards));
+          new Shortfall(0, hosts.target(targetPolicy), "it is stored as " + row.policy(), shards));
     }
-    List<StorageHost> good = new ArrayList<>();
+    List<StorageHost> isGoodCopy = new ArrayList<>();
     String reason = "the source has only these copies, and repair will add the rest";
     for (StorageHost member : hosts.members(row)) {
       if (member.lost() || member.presence() == StorageHost.Presence.AWAY) {
         reason = member.unwritableReason();
       } else if (missingChunkCount(member) <= unreadableCount()) {
-        good.add(member);
+        isGoodCopy.add(member);
       }
     }
-    int copies = hosts.copies(wanted, good);
-    return copies < hosts.target(wanted)
-        ? Optional.of(new Shortfall(copies, hosts.target(wanted), reason, shards))
+    int copies = hosts.copies(targetPolicy, isGoodCopy);
+    return copies < hosts.target(targetPolicy)
+        ? Optional.of(new Shortfall(copies, hosts.target(targetPolicy), reason, shards))
         : Optional.empty();
   }
 }

@@ -42,7 +42,7 @@ final class VolumeTable {
 
   /// Whether the rows are known to match the catalog. It is false initially, and after a command
   /// whose outcome is unknown.
-  private volatile boolean current;
+  private volatile boolean inSyncWithCatalog;
 
   VolumeTable(Catalog catalog) {
     this.catalog = catalog;
@@ -81,17 +81,17 @@ final class VolumeTable {
 
   /// Reads the rows from the catalog, unless they are known to be current.
   void load() {
-    if (!current) {
+    if (!inSyncWithCatalog) {
       reload();
     }
   }
 
   void reload() {
-    CatalogQuery.ListVolumes.all(catalog::query).forEach(this::note);
-    current = true;
+    CatalogQuery.ListVolumes.all(catalog::query).forEach(this::cacheRow);
+    inSyncWithCatalog = true;
   }
 
-  private synchronized void note(Volume row) {
+  private synchronized void cacheRow(Volume row) {
     VolumeStatus known = volumes.get(row.id());
     if (known != null && (known.row().epoch() > row.epoch() || known.row().equals(row))) {
       return;
@@ -169,9 +169,9 @@ final class VolumeTable {
   /// Replaces a row, and raises its epoch above any that a node has seen. Nodes can be ahead of the
   /// catalog if it was restored.
   Volume advance(Volume next, StorageHosts hosts) {
-    long seen = hosts.epoch(next.id());
+    long highestEpochAtNodes = hosts.epoch(next.id());
     Volume row = change(next);
-    while (row.epoch() <= seen) {
+    while (row.epoch() <= highestEpochAtNodes) {
       row = change(row.next(row.state(), row.members()));
     }
     return row;
@@ -181,13 +181,13 @@ final class VolumeTable {
     try {
       return catalog.execute(command);
     } catch (MillraceException e) {
-      current = false;
+      inSyncWithCatalog = false;
       throw e;
     }
   }
 
   private Volume changed(Volume row) {
-    note(row);
+    cacheRow(row);
     LOG.info(
         "event=volume-set volume={} state={} epoch={} policy={} members={}",
         row.id(),
@@ -199,7 +199,7 @@ final class VolumeTable {
   }
 
   /// Records a census result, unless the volume's epoch has changed since the census began.
-  void counted(VolumeId id, CensusResult count) {
+  void recordCensus(VolumeId id, CensusResult count) {
     update(
         id,
         known ->
@@ -208,7 +208,7 @@ final class VolumeTable {
                 : known);
   }
 
-  void demanded(VolumeId id, RedundancyDemand demand) {
+  void recordDemand(VolumeId id, RedundancyDemand demand) {
     update(id, known -> new VolumeStatus(known.row(), known.count(), demand));
   }
 

@@ -41,9 +41,12 @@ final class VolumeWorklist {
     for (int i = 0; i < VOLUMES_PER_STEP && !deferred.isEmpty(); i++) {
       ids.add(deferred.removeFirst());
     }
-    List<VolumeId> share = volumeTable.idsAfter(cursor, VOLUMES_PER_STEP);
-    cursor = share.size() < VOLUMES_PER_STEP ? Optional.empty() : Optional.of(share.getLast());
-    ids.addAll(share);
+    List<VolumeId> rotationBatch = volumeTable.idsAfter(cursor, VOLUMES_PER_STEP);
+    cursor =
+        rotationBatch.size() < VOLUMES_PER_STEP
+            ? Optional.empty()
+            : Optional.of(rotationBatch.getLast());
+    ids.addAll(rotationBatch);
     return volumeTable.visit(ids);
   }
 

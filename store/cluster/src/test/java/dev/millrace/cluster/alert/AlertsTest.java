@@ -107,7 +107,7 @@ final class AlertsTest {
   /// What is sent while the present state lasts.
   private List<String> told(AlertNotifier alertNotifier) {
     sent.clear();
-    for (int i = 0; i < 3 * AlertNotifier.STEPS; i++) {
+    for (int i = 0; i < 3 * AlertNotifier.STEPS_BEFORE_NOTICE; i++) {
       alertNotifier.step();
     }
     return sent;

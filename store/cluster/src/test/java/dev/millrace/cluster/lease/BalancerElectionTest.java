@@ -95,9 +95,11 @@ final class BalancerElectionTest {
   void renewalsKeepTheEpochAndStayOutOfTheLog() {
     for (int i = 0; i < 40; i++) {
       assertThat(second.request()).isTrue();
-      pass(LeaseClient.RENEWAL);
-      assertThat(third.leaseClient.step(false, 0, List.of())).isEqualTo(LeaseClient.RENEWAL);
-      assertThat(leader.leaseClient.step(false, 0, List.of())).isEqualTo(LeaseClient.STANDBY);
+      pass(LeaseClient.RENEWAL_INTERVAL);
+      assertThat(third.leaseClient.step(false, 0, List.of()))
+          .isEqualTo(LeaseClient.RENEWAL_INTERVAL);
+      assertThat(leader.leaseClient.step(false, 0, List.of()))
+          .isEqualTo(LeaseClient.STANDBY_INTERVAL);
     }
     long pid = ProcessHandle.current().pid();
     assertThat(controller.status())
@@ -114,7 +116,7 @@ final class BalancerElectionTest {
   void theAuxiliaryOnAnotherMachineThanTheLeaderGetsALapsedLease() {
     second.request();
     second.fallSilent();
-    pass(BalancerController.LEASE.minusMillis(1));
+    pass(BalancerController.LEASE_LENGTH.minusMillis(1));
     assertThat(leader.request()).isFalse();
     assertThat(third.request()).isFalse();
     clock.advanceMillis(1);
@@ -132,14 +134,14 @@ final class BalancerElectionTest {
     third.request();
     second.fallSilent();
     third.fallSilent();
-    pass(BalancerController.LEASE);
+    pass(BalancerController.LEASE_LENGTH);
     assertThat(leader.request()).isTrue();
   }
 
   @Test
   void aHolderThatStillSendsPulsesMayBeLateForAWhile() {
     second.request();
-    pass(BalancerController.LEASE.plus(BalancerController.GRACE).minusMillis(1));
+    pass(BalancerController.LEASE_LENGTH.plus(BalancerController.GRACE).minusMillis(1));
     assertThat(third.request()).isFalse();
     clock.advanceMillis(1);
     assertThat(third.request()).isTrue();
@@ -172,9 +174,9 @@ final class BalancerElectionTest {
 
     elect();
     second.fallSilent();
-    pass(BalancerController.LEASE.minusMillis(1));
+    pass(BalancerController.LEASE_LENGTH.minusMillis(1));
     assertThat(third.request()).as("a new leader waits one length").isFalse();
-    pass(BalancerController.LEASE);
+    pass(BalancerController.LEASE_LENGTH);
     assertThat(second.request()).isTrue();
     command.get();
     assertThat(catalog.executed().getLast()).isEqualTo(new CatalogCommand.Fenced<>(1, COMMAND));

@@ -62,7 +62,7 @@ final class MonitorControllerTest {
     Lease lease = restart(second);
     assertThat(restart(second)).as("asked again after a lost answer").isEqualTo(lease);
     assertThat(state()).isEqualTo(State.RESTARTING);
-    clock.advanceMillis(MonitorController.RESTART.toMillis() - 1);
+    clock.advanceMillis(MonitorController.RESTART_TIMEOUT.toMillis() - 1);
     refused(ErrorCode.PRECONDITION_FAILED, () -> restart(third));
     clock.advanceMillis(1);
     Lease next = restart(third);
@@ -80,7 +80,7 @@ final class MonitorControllerTest {
     Lease lease = restart(second);
     clock.advanceMillis(Duration.ofHours(1).toMillis());
     elect();
-    clock.advanceMillis(MonitorController.RESTART.toMillis() - 1);
+    clock.advanceMillis(MonitorController.RESTART_TIMEOUT.toMillis() - 1);
     refused(ErrorCode.PRECONDITION_FAILED, () -> restart(third));
     clock.advanceMillis(1);
     assertThat(restart(third).epoch()).isGreaterThan(lease.epoch());

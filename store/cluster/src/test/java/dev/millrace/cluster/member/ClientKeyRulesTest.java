@@ -32,7 +32,7 @@ final class ClientKeyRulesTest {
     ClientKey first = add("camera", ClientRight.READ);
     assertThatThrownBy(() -> ClientKeyRules.add(registry, first, FeatureFormat.CLUSTER))
         .hasMessageContaining("upgrade finish");
-    for (int i = 1; i < ClientKeyRules.KEYS; i++) {
+    for (int i = 1; i < ClientKeyRules.MAX_KEYS; i++) {
       add("camera", ClientRight.READ);
     }
     assertThatThrownBy(() -> add("camera", ClientRight.READ)).hasMessageContaining("revoke some");

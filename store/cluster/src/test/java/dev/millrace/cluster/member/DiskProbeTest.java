@@ -29,9 +29,9 @@ final class DiskProbeTest {
     assertThat(lasting).containsExactly(false, false, false, false, false, true, false);
 
     syncs.add(() -> {
-      clock.advanceMillis(DiskProbe.HUNG.toMillis());
+      clock.advanceMillis(DiskProbe.HUNG_AFTER.toMillis());
       assertThat(probe.homeHangs()).isTrue();
-      assertThat(probe.addTo(Map.of())).containsEntry(folder.toString(), DiskProbe.HUNG);
+      assertThat(probe.addTo(Map.of())).containsEntry(folder.toString(), DiskProbe.HUNG_AFTER);
     });
     probe.step();
     assertThat(syncs).isEmpty();

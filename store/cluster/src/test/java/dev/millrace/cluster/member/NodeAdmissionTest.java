@@ -94,11 +94,11 @@ final class NodeAdmissionTest {
         TokenRules.add(
             registry, new TokenInfo("many", Set.of(Role.STORAGE), 1000, HOUR), SECRET, 0);
     Hello.Join join = new Hello.Join("many", SECRET, Set.of());
-    int valueBytes = SignedMap.ENTRY_BYTES / 2;
+    int valueBytes = SignedMap.MAX_ENTRY_BYTES / 2;
     labels = Map.of("note", "x".repeat(valueBytes));
     assertThatThrownBy(
             () -> {
-              for (int node = 1; node <= SignedMap.MAP_BYTES / valueBytes; node++) {
+              for (int node = 1; node <= SignedMap.MAX_MAP_BYTES / valueBytes; node++) {
                 from = identity(node);
                 host = "2001:db8::" + node;
                 admit(join);
@@ -200,7 +200,7 @@ final class NodeAdmissionTest {
 
   @Test
   void aLoopbackAddressAndLongLabelsAreRefused() {
-    labels = Map.of("note", "x".repeat(SignedMap.ENTRY_BYTES));
+    labels = Map.of("note", "x".repeat(SignedMap.MAX_ENTRY_BYTES));
     assertRefused(JOIN, "shorten");
     host = "127.0.0.1";
     assertRefused(JOIN, "--listen");

@@ -78,13 +78,13 @@ final class LedgerTest {
     ChunkId lost = world.put();
     ChunkId good = world.put();
     world.run(3);
-    assertThat(world.controller.losses().possible()).isFalse();
+    assertThat(world.controller.losses().anyMayBeLost()).isFalse();
     for (int node = 1; node <= 3; node++) {
       world.nodes.node(node).rot(lost);
       world.nodes.node(node).scrub();
     }
     assertThat(world.controller.report(true).redundancy().lost()).isEqualTo(1);
-    assertThat(world.controller.losses().possible()).isTrue();
+    assertThat(world.controller.losses().anyMayBeLost()).isTrue();
     assertThat(world.controller.losses().among(List.of(new Extent(lost, 10), new Extent(good, 10))))
         .containsExactly(lost);
     assertThat(world.controller.hasAllCopies(World.content(lost), StoragePolicy.AUTO)).isFalse();

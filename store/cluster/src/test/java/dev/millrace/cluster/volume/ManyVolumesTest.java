@@ -48,7 +48,7 @@ final class ManyVolumesTest {
     world.run(1);
     var _ = world.controller.problems();
     var _ = world.controller.displaced();
-    var _ = world.controller.losses().possible();
+    var _ = world.controller.losses().anyMayBeLost();
     return world.controller.visits() - before;
   }
 

@@ -241,9 +241,9 @@ final class RepairTest {
   void aRepairWithoutARateStillGivesWayToUsers() {
     RepairThrottle throttle = new RepairThrottle(0, World.id(2)::equals);
     long second = 1_000_000_000;
-    throttle.giveWay(0, second, World.id(1), World.id(3));
+    throttle.yieldToUsers(0, second, World.id(1), World.id(3));
     assertThat(throttle.reserve(second, World.id(1), World.id(3), 100)).isZero();
-    throttle.giveWay(0, second, World.id(1), World.id(2));
+    throttle.yieldToUsers(0, second, World.id(1), World.id(2));
     assertThat(throttle.reserve(second, World.id(3), World.id(2), 100)).hasSeconds(3);
   }
 

@@ -62,11 +62,11 @@ final class StripeTest {
   void aPolicyNeedsAMachineForEachShard() {
     world.join('d');
     world.run(1);
-    world.controller.admit(StoragePolicy.parse("erasure(3,1)"));
+    world.controller.requireSupported(StoragePolicy.parse("erasure(3,1)"));
     assertRefused(
         ErrorCode.PRECONDITION_FAILED,
         "has only 4: add 2 more, or choose erasure(2,2)",
-        () -> world.controller.admit(StoragePolicy.parse("erasure(4,2)")));
+        () -> world.controller.requireSupported(StoragePolicy.parse("erasure(4,2)")));
   }
 
   @Test

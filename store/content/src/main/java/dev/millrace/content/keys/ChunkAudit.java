@@ -32,10 +32,10 @@ final class ChunkAudit {
   /// that version's chunks exactly once, in order and with the correct lengths.
   ///
   /// @param what describes the manifest in error messages
-  /// @param own tells whether a chunk with the given header may appear in the manifest
+  /// @param isAllowed tells whether a chunk with the given header may appear in the manifest
   /// @throws MillraceException ACCESS_DENIED if the check fails, or CHUNK_GONE if a chunk is
   ///   missing
-  void require(String what, Manifest manifest, Predicate<RecoveryHeader> own) {
+  void require(String what, Manifest manifest, Predicate<RecoveryHeader> isAllowed) {
     List<ChunkInfo> stored = stat(what, manifest.chunks());
     Set<VersionId> begun = new HashSet<>();
     RecoveryHeader unfinished = null;
@@ -43,7 +43,7 @@ final class ChunkAudit {
       ChunkInfo chunk = stored.get(i);
       RecoveryHeader header =
           header(chunk)
-              .filter(own)
+              .filter(isAllowed)
               .orElseThrow(() -> refusal(what, "chunk " + chunk.id() + " was not written for it"));
       int claimedBytes = manifest.extents().get(i).lengthBytes();
       if (chunk.plainBytes() != claimedBytes) {
@@ -76,10 +76,10 @@ final class ChunkAudit {
     }
   }
 
-  /// Returns the chunks that exist and whose header matches `wanted`.
-  List<ChunkId> select(List<ChunkId> chunks, Predicate<RecoveryHeader> wanted) {
+  /// Returns the chunks that exist and whose header matches `headerFilter`.
+  List<ChunkId> select(List<ChunkId> chunks, Predicate<RecoveryHeader> headerFilter) {
     return transfers.find(chunks).stream()
-        .filter(chunk -> header(chunk).filter(wanted).isPresent())
+        .filter(chunk -> header(chunk).filter(headerFilter).isPresent())
         .map(ChunkInfo::id)
         .toList();
   }

@@ -64,9 +64,9 @@ public final class JobKeyServer implements Registration {
 
   /// The number of concurrent catalog queries, which lets them share one confirmation of the
   /// leader's term.
-  private static final int QUERIES_AT_A_TIME = 64;
+  private static final int CONCURRENT_QUERIES = 64;
 
-  private static final Set<ErrorCode> DESTROYED =
+  private static final Set<ErrorCode> VERSION_GONE_ERRORS =
       Set.of(ErrorCode.NO_SUCH_BUCKET, ErrorCode.NO_SUCH_KEY, ErrorCode.NO_SUCH_VERSION);
 
   /// The secrets that only masters hold.
@@ -85,11 +85,12 @@ public final class JobKeyServer implements Registration {
   private final Registration served;
 
   /// @param catalog the catalog for the current term
-  /// @param primary throws unless the given node is the primary balancer in the given epoch
+  /// @param requirePrimaryBalancer throws unless the given node is the primary balancer in the
+  ///   given epoch
   public JobKeyServer(
       Catalog catalog,
       Secrets secrets,
-      ObjLongConsumer<NodeId> primary,
+      ObjLongConsumer<NodeId> requirePrimaryBalancer,
       Transfers transfers,
       Procedures procedures,
       IdSource ids,
@@ -108,7 +109,7 @@ public final class JobKeyServer implements Registration {
             procedures.serve(
                 KeyCalls.TASK_KEYS,
                 (caller, request) -> {
-                  primary.accept(caller, request.epoch());
+                  requirePrimaryBalancer.accept(caller, request.epoch());
                   return encrypt(request);
                 }),
             procedures.serve(KeyCalls.VERIFY, (_, claim) -> verify(claim)),
@@ -144,11 +145,11 @@ public final class JobKeyServer implements Registration {
     Job job = jobs.require(request.job());
     Stream<WrappedKey> ofInputs =
         request.inputs().stream()
-            .gather(Gatherers.mapConcurrent(QUERIES_AT_A_TIME, input -> keyOf(job, input)));
-    Set<WrappedKey> names = new HashSet<>(ofInputs.toList());
-    names.add(job.sessionKey());
+            .gather(Gatherers.mapConcurrent(CONCURRENT_QUERIES, input -> keyOf(job, input)));
+    Set<WrappedKey> wrappedKeys = new HashSet<>(ofInputs.toList());
+    wrappedKeys.add(job.sessionKey());
     TaskKeys granted =
-        grant(host, job.spec().outputBucket(), JobVersions.resultVersionId(job.id()), names);
+        grant(host, job.spec().outputBucket(), JobVersions.resultVersionId(job.id()), wrappedKeys);
     return session.encrypt(job.id(), TaskKeys.CODEC.write(granted), secrets.random());
   }
 
@@ -162,7 +163,7 @@ public final class JobKeyServer implements Registration {
       }
     } catch (MillraceException e) {
       // A job keeps an input's chunks even if its version is destroyed, so it can continue.
-      if (!DESTROYED.contains(e.code())) {
+      if (!VERSION_GONE_ERRORS.contains(e.code())) {
         throw e;
       }
     }
@@ -175,12 +176,13 @@ public final class JobKeyServer implements Registration {
     return one.equals(other) || keys.unwrap(one).reveal().equals(keys.unwrap(other).reveal());
   }
 
-  private TaskKeys grant(NodeId node, BucketName bucket, VersionId version, Set<WrappedKey> names) {
+  private TaskKeys grant(
+      NodeId node, BucketName bucket, VersionId version, Set<WrappedKey> wrappedKeys) {
     return new TaskKeys(
         WorkPermit.issue(keys, node, bucket, version),
         catalog.query(new CatalogQuery.GetBucket(bucket)),
         keys.recoveryKey(version),
-        names.stream().collect(Collectors.toMap(name -> name, keys::unwrap)));
+        wrappedKeys.stream().collect(Collectors.toMap(name -> name, keys::unwrap)));
   }
 
   private Done verify(KeyCalls.OutputClaim claim) {
@@ -195,7 +197,8 @@ public final class JobKeyServer implements Registration {
   /// Creates a handler that serves only callers with a valid permit for a job that hasn't ended.
   private <Q, A> Procedures.Handler<KeyCalls.Permitted<Q>, A> ofJob(
       BiFunction<Job, Q, A> response) {
-    return (caller, asked) -> response.apply(jobOf(caller, asked.permit()), asked.request());
+    return (caller, permitted) ->
+        response.apply(jobOf(caller, permitted.permit()), permitted.request());
   }
 
   private Job jobOf(NodeId caller, WorkPermit permit) {
@@ -223,19 +226,20 @@ public final class JobKeyServer implements Registration {
     if (input < 0 || input >= job.spec().inputs().size()) {
       throw ChunkAudit.refusal("job " + job.id(), "it has no input " + input);
     }
-    return JobSources.accepted(catalog, job.spec().inputs().get((int) input), JobSources::input);
+    return JobSources.findFollowingMoves(
+        catalog, job.spec().inputs().get((int) input), JobSources::input);
   }
 
   private StoredVersion shipped(Job job, ObjectRef file) {
     if (job.spec().program() instanceof Program.Executable program
         && program.shipped().stream().anyMatch(shipped -> shipped.content().equals(file))) {
-      return JobSources.accepted(catalog, file, JobSources::shipped);
+      return JobSources.findFollowingMoves(catalog, file, JobSources::shipped);
     }
     if (StepSnapshot.includes(job.spec().program(), file)) {
-      return JobSources.accepted(catalog, file, JobSources::input);
+      return JobSources.findFollowingMoves(catalog, file, JobSources::input);
     }
     if (WithFiles.include(job.spec().program(), file)) {
-      return JobSources.accepted(catalog, file, JobSources::with);
+      return JobSources.findFollowingMoves(catalog, file, JobSources::with);
     }
     throw ChunkAudit.refusal("job " + job.id(), "this file was not shipped with it");
   }
@@ -247,17 +251,17 @@ public final class JobKeyServer implements Registration {
     return new KeyCalls.Source(version, keys.unwrap(version.stored().key()));
   }
 
-  private TaskKeys beginLog(NodeId caller, KeyCalls.Permitted<Done> asked) {
-    jobOf(caller, asked.permit(), jobs::requireForLog);
+  private TaskKeys beginLog(NodeId caller, KeyCalls.Permitted<Done> permitted) {
+    jobOf(caller, permitted.permit(), jobs::requireForLog);
     return grant(
         caller, BucketName.LOGS, new VersionId(ids.timeOrdered()), Set.of(keys.newDataKey()));
   }
 
-  private Done commitLog(NodeId caller, KeyCalls.Permitted<KeyCalls.WrittenLog> asked) {
-    KeyCalls.WrittenLog log = asked.request();
+  private Done commitLog(NodeId caller, KeyCalls.Permitted<KeyCalls.WrittenLog> permitted) {
+    KeyCalls.WrittenLog log = permitted.request();
     LogName name =
         new LogName(
-            jobOf(caller, asked.permit(), jobs::requireForLog).id(), log.task(), log.tried());
+            jobOf(caller, permitted.permit(), jobs::requireForLog).id(), log.task(), log.tried());
     String what = "log " + name.key();
     requireIssued(caller, log.permit());
     if (!log.permit().bucket().equals(BucketName.LOGS)
@@ -275,9 +279,9 @@ public final class JobKeyServer implements Registration {
   /// Deletes chunks that a worker wrote but won't commit. This is safe because the catalog first
   /// marks them as condemned, which it does only for unreferenced chunks, and no command can
   /// reference them afterwards.
-  private Done discard(NodeId caller, KeyCalls.Permitted<List<ChunkId>> asked) {
-    requireIssued(caller, asked.permit());
-    List<ChunkId> own = audit.select(asked.request(), asked.permit()::covers);
+  private Done discard(NodeId caller, KeyCalls.Permitted<List<ChunkId>> permitted) {
+    requireIssued(caller, permitted.permit());
+    List<ChunkId> own = audit.select(permitted.request(), permitted.permit()::covers);
     if (!own.isEmpty()) {
       transfers.delete(List.copyOf(catalog.execute(new CatalogCommand.CondemnChunks(own))));
     }

@@ -34,7 +34,7 @@ public record CachingChunks(ChunkService volumes, PartCache cache) implements Ch
     try {
       put.run();
     } catch (MillraceException e) {
-      if (e.code() != ErrorCode.DISK_FULL || !cache.makeRoom()) {
+      if (e.code() != ErrorCode.DISK_FULL || !cache.evictAll()) {
         throw e;
       }
       put.run();

@@ -44,7 +44,7 @@ public final class PartCache {
   /// orders.
   static final Duration ORDER_LIFETIME = Duration.ofSeconds(30);
 
-  private static final long FETCH_NANOS = TimeUnit.SECONDS.toNanos(5);
+  private static final long FETCH_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
   private static final Duration PAUSE_AFTER_FAILURE = Duration.ofSeconds(5);
   private static final int PART_BYTES = PartCalls.FRAMES * EncryptedChunk.ENCRYPTED_FRAME_BYTES;
 
@@ -73,7 +73,7 @@ public final class PartCache {
   private volatile Order order = new Order(Map.of(), 0);
   private volatile long pausedUntilNanos;
   private boolean cleaned;
-  private final Wakeup ordered = new Wakeup();
+  private final Wakeup orderArrived = new Wakeup();
 
   public PartCache(Path folder, Supplier<Capacity> capacity, Clock clock) {
     this.folder = folder;
@@ -85,11 +85,11 @@ public final class PartCache {
 
   /// Replaces the list of parts to cache, and returns those that are already cached. Does not
   /// block.
-  public List<Located> want(List<Located> parts) {
+  public List<Located> setWantedParts(List<Located> parts) {
     Map<Key, Located> wanted = new LinkedHashMap<>();
     parts.forEach(one -> wanted.put(new Key(one.part()), one));
     order = new Order(wanted, clock.nanoTime());
-    ordered.signal();
+    orderArrived.signal();
     return parts.stream()
         .filter(one -> cachedParts.containsKey(new Key(one.part())))
         .map(one -> new Located(one.part(), List.of()))
@@ -104,15 +104,15 @@ public final class PartCache {
         cleaned = true;
       }
       Order now = order;
-      boolean alive = clock.nanoTime() - now.sinceNanos() < ORDER_LIFETIME.toNanos();
-      Map<Key, Located> wanted = alive ? now.parts() : Map.of();
+      boolean orderValid = clock.nanoTime() - now.sinceNanos() < ORDER_LIFETIME.toNanos();
+      Map<Key, Located> wanted = orderValid ? now.parts() : Map.of();
       cachedParts.keySet().stream().filter(key -> !wanted.containsKey(key)).forEach(this::drop);
       if (!cachedParts.isEmpty() && capacity.get().spareBytes() < 0) {
-        makeRoom();
+        evictAll();
       }
       fill(nodes, wanted, now);
       if (wanted.isEmpty() && cachedParts.isEmpty()) {
-        DutyRun.idleUntil(ordered);
+        DutyRun.idleUntil(orderArrived);
       }
     } catch (IOException e) {
       LOG.warn("event=parts-not-cached folder={} reason=\"{}\"", folder, e.toString());
@@ -172,7 +172,7 @@ public final class PartCache {
             nodes
                 .chunks(source)
                 .read(
-                    nodes.context(source, 0, FETCH_NANOS),
+                    nodes.context(source, 0, FETCH_TIMEOUT_NANOS),
                     part.chunk(),
                     part.firstFrame(),
                     part.frames(),
@@ -205,7 +205,7 @@ public final class PartCache {
   /// Deletes all parts to free space, and pauses fetching for a while.
   ///
   /// @return whether any parts were cached
-  boolean makeRoom() {
+  boolean evictAll() {
     pause();
     boolean any = !cachedParts.isEmpty();
     cachedParts.keySet().forEach(this::drop);

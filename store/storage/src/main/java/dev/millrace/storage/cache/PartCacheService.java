@@ -37,7 +37,7 @@ public final class PartCacheService {
   /// Starts accepting the leader's orders, and fetching parts from `nodes`.
   public Registration start(StorageNodes nodes, Procedures procedures, Duties duties) {
     return Registration.of(
-        procedures.serve(PartCalls.CACHE, (_, parts) -> cache.want(parts)),
+        procedures.serve(PartCalls.CACHE, (_, parts) -> cache.setWantedParts(parts)),
         duties.start(Duty.PART_CACHE, () -> cache.step(nodes)));
   }
 

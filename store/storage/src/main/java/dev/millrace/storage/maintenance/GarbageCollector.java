@@ -41,10 +41,10 @@ public final class GarbageCollector {
 
   /// The maximum number of chunks whose grace period is tracked. Any further chunks start their
   /// grace period only when earlier ones have been freed.
-  private static final int MAX_NOTED = 200_000;
+  private static final int MAX_TRACKED_CHUNKS = 200_000;
 
   /// The number of concurrent deletes, which share the disk's syncs.
-  private static final int AT_A_TIME = 32;
+  private static final int CONCURRENT_DELETES = 32;
 
   private static final Logger LOG = LoggerFactory.getLogger(GarbageCollector.class);
 
@@ -53,7 +53,7 @@ public final class GarbageCollector {
   private final ChunkReaders readers;
   private final Clock clock;
   private final Duration grace;
-  private final FirstSeenTimes firstSeen = new FirstSeenTimes(MAX_NOTED);
+  private final FirstSeenTimes firstSeen = new FirstSeenTimes(MAX_TRACKED_CHUNKS);
 
   public GarbageCollector(Catalog catalog, StorageNodes nodes, ChunkReaders readers, Clock clock) {
     this(catalog, nodes, readers, clock, GRACE);
@@ -79,7 +79,7 @@ public final class GarbageCollector {
   /// Makes one pass over the garbage list.
   ///
   /// @return the number of chunks freed
-  public long round() {
+  public long collect() {
     long freed = 0;
     Optional<ChunkId> after = Optional.empty();
     do {
@@ -112,8 +112,8 @@ public final class GarbageCollector {
           chunk.volume(), volume -> catalog.query(new CatalogQuery.GetVolume(volume)));
     }
     List<ChunkId> freed = new ArrayList<>();
-    for (int from = 0; from < chunks.size(); from += AT_A_TIME) {
-      List<ChunkId> some = chunks.subList(from, Math.min(chunks.size(), from + AT_A_TIME));
+    for (int from = 0; from < chunks.size(); from += CONCURRENT_DELETES) {
+      List<ChunkId> some = chunks.subList(from, Math.min(chunks.size(), from + CONCURRENT_DELETES));
       List<FutureTask<Optional<MillraceException>>> deletes = new ArrayList<>();
       for (ChunkId chunk : some) {
         Optional<Volume> volume = volumes.getOrDefault(chunk.volume(), Optional.empty());

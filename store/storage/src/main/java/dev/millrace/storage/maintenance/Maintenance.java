@@ -21,7 +21,7 @@ public final class Maintenance {
       Disks store,
       Duties duties) {
     return Registration.of(
-        duties.start(Duty.MACHINE_GARBAGE, collector::round),
+        duties.start(Duty.MACHINE_GARBAGE, collector::collect),
         startCompaction(store, duties),
         duties.start(Duty.ORPHANS, sweep::round),
         duties.startEach(Duty.MACHINE_SCRUB, scrubber::rounds));

@@ -42,10 +42,10 @@ public final class OrphanSweep {
 
   /// How long a chunk must have been both unknown and without a possible writer. This gives a
   /// writer that has just finished time to commit.
-  static final Duration SETTLE = Duration.ofHours(1);
+  static final Duration COMMIT_GRACE = Duration.ofHours(1);
 
-  private static final int MAX_NOTED = 200_000;
-  static final int CHUNKS_OF_A_ROUND = 100_000;
+  private static final int MAX_TRACKED_CHUNKS = 200_000;
+  static final int CHUNKS_PER_ROUND = 100_000;
   private static final int MAX_ROUNDS = 24;
   private static final Logger LOG = LoggerFactory.getLogger(OrphanSweep.class);
 
@@ -54,14 +54,14 @@ public final class OrphanSweep {
   private final Supplier<Optional<Duration>> oldestWriterAge;
   private final Clock clock;
   private final Duration age;
-  private final long settleNanos;
-  private final FirstSeenTimes firstSeen = new FirstSeenTimes(MAX_NOTED);
-  private final FirstSeenTimes abandoned = new FirstSeenTimes(MAX_NOTED);
-  private final int chunksOfARound;
+  private final long commitGraceNanos;
+  private final FirstSeenTimes firstSeen = new FirstSeenTimes(MAX_TRACKED_CHUNKS);
+  private final FirstSeenTimes firstSeenWithoutWriter = new FirstSeenTimes(MAX_TRACKED_CHUNKS);
+  private final int chunksPerRound;
 
   /// The round counter, which selects the volumes to sweep. It starts at the number of the current
   /// day, so that processes that run only one round a day cover different volumes.
-  private long turn;
+  private long roundCounter;
 
   private int roundsOfPass;
   private int roundsLeft;
@@ -75,14 +75,13 @@ public final class OrphanSweep {
       Catalog catalog,
       Supplier<Optional<Duration>> oldestWriterAge,
       Clock clock) {
-    this(store, catalog, oldestWriterAge, clock, AGE, CHUNKS_OF_A_ROUND);
+    this(store, catalog, oldestWriterAge, clock, AGE, CHUNKS_PER_ROUND);
   }
 
   /// Creates a sweep that deletes unknown chunks immediately.
   public static OrphanSweep atFirstSight(
       SoleWriter proof, ChunkStore store, Catalog catalog, Clock clock) {
-    return new OrphanSweep(
-        store, catalog, Optional::empty, clock, Duration.ZERO, CHUNKS_OF_A_ROUND);
+    return new OrphanSweep(store, catalog, Optional::empty, clock, Duration.ZERO, CHUNKS_PER_ROUND);
   }
 
   /// @param age how long a chunk must have been unknown
@@ -92,11 +91,11 @@ public final class OrphanSweep {
       Supplier<Optional<Duration>> oldestWriterAge,
       Clock clock,
       Duration age,
-      int chunksOfARound) {
-    this.chunksOfARound = chunksOfARound;
-    this.turn = Duration.ofMillis(clock.currentMillis()).toDays();
+      int chunksPerRound) {
+    this.chunksPerRound = chunksPerRound;
+    this.roundCounter = Duration.ofMillis(clock.currentMillis()).toDays();
     this.age = age;
-    this.settleNanos = Math.min(age.toNanos(), SETTLE.toNanos());
+    this.commitGraceNanos = Math.min(age.toNanos(), COMMIT_GRACE.toNanos());
     this.store = store;
     this.catalog = catalog;
     this.oldestWriterAge = oldestWriterAge;
@@ -109,20 +108,20 @@ public final class OrphanSweep {
   public long round() {
     if (roundsLeft == 0) {
       roundsOfPass =
-          Math.clamp(Math.ceilDiv(store.usage().chunks(), chunksOfARound), 1, MAX_ROUNDS);
+          Math.clamp(Math.ceilDiv(store.usage().chunks(), chunksPerRound), 1, MAX_ROUNDS);
       roundsLeft = roundsOfPass;
     }
     long deleted = 0;
     for (VolumeUsage volume : store.volumes()) {
       if (Math.floorMod(ChunkSet.hash(volume.id().value()), roundsOfPass)
-          == Math.floorMod(turn, roundsOfPass)) {
+          == Math.floorMod(roundCounter, roundsOfPass)) {
         deleted += sweep(volume.id());
       }
     }
-    turn++;
+    roundCounter++;
     if (--roundsLeft == 0) {
       firstSeen.endPass();
-      abandoned.endPass();
+      firstSeenWithoutWriter.endPass();
     }
     if (deleted > 0) {
       LOG.warn("event=orphans-swept chunks={}", deleted);
@@ -168,7 +167,7 @@ public final class OrphanSweep {
             .filter(chunk ->
                 !known.contains(chunk)
                     && orphaned(Duration.ofNanos(firstSeen.nanosSince(chunk, now)), oldest, age)
-                    && abandoned.nanosSince(chunk, now) >= settleNanos)
+                    && firstSeenWithoutWriter.nanosSince(chunk, now) >= commitGraceNanos)
             .toList();
     if (orphans.isEmpty() || LongStepProtection.areRunning(catalog, clock)) {
       return 0;

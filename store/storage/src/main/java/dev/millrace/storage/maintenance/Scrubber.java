@@ -54,7 +54,7 @@ public final class Scrubber {
   /// unless they change.
   private record Survey(
       long volumes, long damagedChunks, long fromMillis, long untilMillis, boolean failed) {
-    boolean holds(StoreUsage usage, long nowMillis) {
+    boolean isStillValid(StoreUsage usage, long nowMillis) {
       return volumes == usage.volumes()
           && damagedChunks == usage.damagedChunks()
           && nowMillis >= fromMillis
@@ -96,9 +96,9 @@ public final class Scrubber {
   /// @return the number of volumes scrubbed
   int round(DiskStore disk) {
     StoreUsage usage = disk.usage();
-    long begun = clock.currentMillis();
+    long startMillis = clock.currentMillis();
     Survey last = surveys.get(disk.path());
-    if (last != null && last.holds(usage, begun)) {
+    if (last != null && last.isStillValid(usage, startMillis)) {
       if (last.failed) {
         DutyRun.skipped();
       }
@@ -106,10 +106,10 @@ public final class Scrubber {
     }
     int scrubbed = 0;
 
-    long saved = begun;
+    long lastSavedMillis = startMillis;
     long idleMillis = SURVEY_PAUSE.toMillis();
-    for (VolumeId volume : times.longestWaiting(ids(disk.volumes()), begun)) {
-      long leftMillis = schedule.every().toMillis() - times.ageMillis(volume, begun);
+    for (VolumeId volume : times.longestWaiting(ids(disk.volumes()), startMillis)) {
+      long leftMillis = schedule.every().toMillis() - times.ageMillis(volume, startMillis);
       if (leftMillis > 0) {
         idleMillis = Math.min(idleMillis, leftMillis);
         break;
@@ -119,9 +119,9 @@ public final class Scrubber {
         idleMillis = 0;
         break;
       }
-      if (clock.currentMillis() - saved >= SURVEY_PAUSE.toMillis()) {
+      if (clock.currentMillis() - lastSavedMillis >= SURVEY_PAUSE.toMillis()) {
         saveTimes();
-        saved = clock.currentMillis();
+        lastSavedMillis = clock.currentMillis();
       }
     }
     saveTimes();
@@ -131,7 +131,8 @@ public final class Scrubber {
     }
     surveys.put(
         disk.path(),
-        new Survey(usage.volumes(), usage.damagedChunks(), begun, begun + idleMillis, failed));
+        new Survey(
+            usage.volumes(), usage.damagedChunks(), startMillis, startMillis + idleMillis, failed));
     return scrubbed;
   }
 
@@ -162,7 +163,7 @@ public final class Scrubber {
   /// Scrubs volumes in which reads have found damage, because there is often more. Each volume is
   /// then skipped for a while, because nodes that repair from each other would otherwise keep
   /// triggering each other's scrubs.
-  public void check(List<VolumeId> suspect) {
+  public void scrubSuspectVolumes(List<VolumeId> suspect) {
     long now = clock.nanoTime();
     checkedNanos.values().removeIf(checked -> now - checked > CHECK_PAUSE.toNanos());
     for (VolumeId volume : suspect) {
@@ -220,8 +221,9 @@ public final class Scrubber {
       damagedCount += report.damagedCount();
       repairedCount += report.repairedCount();
       // Even if the list is full, it must include the first damage that wasn't repaired.
-      boolean firstLeft = damaged.size() == repaired && report.damaged().size() > report.repaired();
-      if (damaged.size() < ScrubReport.MAX_NAMED || firstLeft) {
+      boolean isFirstUnrepaired =
+          damaged.size() == repaired && report.damaged().size() > report.repaired();
+      if (damaged.size() < ScrubReport.MAX_LISTED || isFirstUnrepaired) {
         repaired += report.repaired();
         report.damaged().stream().map(Damage::place).forEach(damaged::add);
       }

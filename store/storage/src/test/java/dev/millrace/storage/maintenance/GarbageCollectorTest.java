@@ -78,7 +78,7 @@ final class GarbageCollectorTest {
                 new WrappedKey(1, Bytes.EMPTY),
                 Optional.empty()),
             new Precondition.None()));
-    assertThat(collector.round()).isZero();
+    assertThat(collector.collect()).isZero();
     catalog.execute(new CatalogCommand.DestroyVersion(BUCKET, key, version));
     return extents.stream().map(Extent::chunk).toList();
   }
@@ -90,12 +90,12 @@ final class GarbageCollectorTest {
   @Test
   void garbageIsFreedAfterItsGrace() {
     List<ChunkId> chunks = destroyed(2500);
-    assertThat(collector.round()).isZero();
+    assertThat(collector.collect()).isZero();
     clock.advanceMillis(GRACE_MILLIS - 1);
-    assertThat(collector.round()).isZero();
+    assertThat(collector.collect()).isZero();
     assertThat(nodes.node(1).all()).hasSize(chunks.size());
     clock.advanceMillis(1);
-    assertThat(collector.round()).isEqualTo(2500);
+    assertThat(collector.collect()).isEqualTo(2500);
     assertThat(nodes.node(1).all()).isEmpty();
     assertThat(nodes.node(2).all()).isEmpty();
     assertThat(listed()).isEmpty();
@@ -106,26 +106,26 @@ final class GarbageCollectorTest {
   void garbageStaysWhileItIsRead() {
     List<ChunkId> chunks = destroyed(3);
     beingRead.add(chunks.get(1));
-    collector.round();
+    collector.collect();
     clock.advanceMillis(100 * GRACE_MILLIS);
-    assertThat(collector.round()).isEqualTo(2);
+    assertThat(collector.collect()).isEqualTo(2);
     assertThat(listed()).containsExactly(chunks.get(1));
     assertThat(nodes.node(1).all()).hasSize(1);
     beingRead.clear();
-    assertThat(collector.round()).isEqualTo(1);
+    assertThat(collector.collect()).isEqualTo(1);
     assertThat(nodes.node(1).all()).isEmpty();
   }
 
   @Test
   void whatAMemberStillHasStaysListed() {
     destroyed(3);
-    collector.round();
+    collector.collect();
     clock.advanceMillis(GRACE_MILLIS);
     nodes.node(2).fail(ErrorCode.READ_ONLY);
-    assertThat(collector.round()).isZero();
+    assertThat(collector.collect()).isZero();
     assertThat(listed()).hasSize(3);
     nodes.node(2).recover();
-    assertThat(collector.round()).isEqualTo(3);
+    assertThat(collector.collect()).isEqualTo(3);
     assertThat(nodes.node(2).all()).isEmpty();
     assertThat(listed()).isEmpty();
   }

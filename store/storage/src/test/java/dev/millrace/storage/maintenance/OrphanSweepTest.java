@@ -68,14 +68,14 @@ final class OrphanSweepTest {
               site.content::oldestWriterAge,
               site.clock,
               OrphanSweep.AGE,
-              OrphanSweep.CHUNKS_OF_A_ROUND);
+              OrphanSweep.CHUNKS_PER_ROUND);
       assertThat(sweep.round()).isZero();
       site.clock.advanceMillis(DAY_MILLIS - 1);
       assertThat(sweep.round()).isZero();
       assertThat(site.disks.usage().chunks()).isEqualTo(2);
       site.clock.advanceMillis(1);
       assertThat(sweep.round()).isZero();
-      site.clock.advanceMillis(OrphanSweep.SETTLE.toMillis());
+      site.clock.advanceMillis(OrphanSweep.COMMIT_GRACE.toMillis());
       assertThat(sweep.round()).isEqualTo(1);
       assertThat(site.disks.usage().chunks()).isEqualTo(1);
       site.files.get(
@@ -147,7 +147,7 @@ final class OrphanSweepTest {
               site.content::oldestWriterAge,
               site.clock,
               OrphanSweep.AGE,
-              OrphanSweep.CHUNKS_OF_A_ROUND);
+              OrphanSweep.CHUNKS_PER_ROUND);
       ContentWriter slow = writer(site);
       byte[] part = new byte[9_000_000];
       slow.write(part, 0, part.length);

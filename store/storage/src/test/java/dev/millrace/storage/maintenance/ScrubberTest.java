@@ -103,7 +103,7 @@ final class ScrubberTest {
 
   @Test
   void ofVeryManyDamagedChunksSomeAreListedAndAllAreCounted() throws IOException {
-    int count = ScrubReport.MAX_NAMED + 500;
+    int count = ScrubReport.MAX_LISTED + 500;
     try (DiskSite site = new DiskSite(folder)) {
       site.disks.enter(new VolumeId(77), new VolumeEpoch(1, true));
       for (int first = 1; first <= count; first += 50) {
@@ -120,7 +120,7 @@ final class ScrubberTest {
         }
       }
       ScrubSummary report = scrubber(site, ChunkRepair.NONE).scrubAll();
-      assertThat(report.damaged()).hasSize(ScrubReport.MAX_NAMED);
+      assertThat(report.damaged()).hasSize(ScrubReport.MAX_LISTED);
       assertThat(report.damagedCount()).isEqualTo(count);
     }
   }
@@ -139,7 +139,7 @@ final class ScrubberTest {
     }
     Files.move(folder.resolve("keys"), folder.resolve("old-keys"));
     try (DiskSite site = new DiskSite(folder)) {
-      assertThat(new DiskLosses(site.disks, saved, () -> true).possible()).isTrue();
+      assertThat(new DiskLosses(site.disks, saved, () -> true).anyMayBeLost()).isTrue();
       assertThat(site.volumes.census(volume, ChunkSet.EMPTY).locals()).isEmpty();
     }
   }

@@ -55,7 +55,7 @@ final class PlatformCheck {
     String decomposed = Normalizer.normalize("ü", Normalizer.Form.NFD);
     for (String key :
         List.of("..\\out", "A", "NUL", "a", "a.", "a:b", "ss", decomposed, "ß", "ü")) {
-      Failures.tolerating(ErrorCode.INVALID_KEY, () -> accepted.add(folder.place(key)));
+      Failures.tolerating(ErrorCode.INVALID_KEY, () -> accepted.add(folder.prepareFilePath(key)));
     }
     for (Path path : accepted) {
       try (AtomicFile file = AtomicFile.create(path)) {

@@ -185,7 +185,7 @@ final class GoldenRecordsTest {
   @Test
   void aRestoreTakesAccessAndAccountsFromTheNewestCatalog() throws IOException {
     Catalog restored = catalogOf("earlier");
-    var _ = new RestoredAccess(restored, StoredKinds.all()).takeFrom(catalogOf("newest"));
+    var _ = new RestoredAccess(restored, StoredKinds.all()).copyAccessFrom(catalogOf("newest"));
     assertThat(kindsWith(restored, "earlier"))
         .doesNotContainAnyElementsOf(GRANT_ACCESS)
         .doesNotContain("user", "user-name", "group")
