@@ -27,7 +27,7 @@ import java.util.stream.Stream;
 final class StartScript {
   private static final String JOIN =
       """
-      { ulimit -c 0; ulimit -n 1024; } 2> /dev/null
+      ulimit -c 0 2> /dev/null
       groups=$1
       shift
       while [ "$groups" -gt 0 ]; do
@@ -61,7 +61,14 @@ final class StartScript {
       exec "$@"
       """;
 
-  private static final String BECOME = "exec \"$@\"\n";
+  private static final String OPEN_FILES = "ulimit -n 1024";
+
+  /// Pipeline tools that sort or merge expect a limit like Docker's. If the node's own limit is
+  /// lower, a step gets that.
+  private static final String OPEN_FILES_OF_STEPS =
+      "ulimit -n 65536 || ulimit -n \"$(ulimit -H -n)\"";
+
+  private static final String BECOME = OPEN_FILES + " 2> /dev/null\nexec \"$@\"\n";
 
   /// The line that ends the wait.
   static final String GO = "go\n";
@@ -140,7 +147,9 @@ final class StartScript {
     long blocks = (request.fileBytes() + FILE_SPARE_BYTES) / BLOCK_BYTES;
     double cpuMillis = limits.timeMillis() * Math.max(1, limits.cores());
     long seconds = TimeUnit.MILLISECONDS.toSeconds((long) cpuMillis) + SPARE_SECONDS;
-    return "{ ulimit -f " + blocks + "; ulimit -t " + seconds + "; } 2> /dev/null";
+    boolean step = request.image().filter(image -> !image.hasUsualFolders()).isPresent();
+    return "{ %s; ulimit -f %s; ulimit -t %s; } 2> /dev/null"
+        .formatted(step ? OPEN_FILES_OF_STEPS : OPEN_FILES, blocks, seconds);
   }
 
   private static String export(Map<String, String> environment) {
