@@ -126,6 +126,8 @@ final class LauncherTest {
     assertThat(flags("-XX:ActiveProcessorCount=2", "environments"))
         .containsPattern(" TieredStopAtLevel += 4 ")
         .containsPattern(" MaxHeapSize += " + (1L << 30) + " ");
+    assertThat(flags("-XX:ActiveProcessorCount=2", "workflow"))
+        .containsPattern(" MaxHeapSize += " + (1L << 30) + " ");
     assertThat(flags("-Xmx300m", "environments"))
         .containsPattern(" MaxHeapSize += " + (300L << 20) + " ");
   }
