@@ -115,19 +115,7 @@ public final class StoredImages {
       return stat(files, EnvironmentNames.of(word, session)).filter(has(_ -> true));
     }
     ObjectName folder = EnvironmentNames.ownFolder(session);
-    List<ObjectInfo> all = new ArrayList<>();
-    try {
-      StoredListing.readable(files, folder.bucket(), folder.path())
-          .forEachRemaining(item ->
-              versions
-                  .computeIfAbsent(
-                      item.listed().orElseThrow().in(folder.bucket()), ref -> stat(files, ref))
-                  .ifPresent(all::add));
-    } catch (MillraceException e) {
-      if (!EnvironmentNames.isMissing(e)) {
-        throw e;
-      }
-    }
+    List<ObjectInfo> all = environments(folder);
     Optional<ImageReference> reference = ImageReference.tryParse(word);
     return all.stream()
         .filter(
@@ -141,6 +129,30 @@ public final class StoredImages {
                 .filter(has(_ -> true))
                 .filter(file -> file.key().value().equals(folder.path() + word))
                 .findFirst());
+  }
+
+  /// Lists all of the caller's images.
+  public List<ImageInfo> all() {
+    return environments(EnvironmentNames.ownFolder(session)).stream()
+        .flatMap(file -> ImageInfo.in(file.metadata()).stream())
+        .toList();
+  }
+
+  private List<ObjectInfo> environments(ObjectName folder) {
+    List<ObjectInfo> all = new ArrayList<>();
+    try {
+      StoredListing.readable(files, folder.bucket(), folder.path())
+          .forEachRemaining(item ->
+              versions
+                  .computeIfAbsent(
+                      item.listed().orElseThrow().in(folder.bucket()), ref -> stat(files, ref))
+                  .ifPresent(all::add));
+    } catch (MillraceException e) {
+      if (!EnvironmentNames.isMissing(e)) {
+        throw e;
+      }
+    }
+    return all;
   }
 
   private static Predicate<ObjectInfo> has(Predicate<ImageInfo> test) {

@@ -5,6 +5,8 @@ import dev.millrace.base.MillraceException;
 import dev.millrace.cli.local.LocalErrors;
 import dev.millrace.cli.workflow.ContainerRequest.Volume;
 import dev.millrace.model.BucketName;
+import dev.millrace.model.ObjectKey;
+import dev.millrace.model.ObjectRef;
 import dev.millrace.model.Step;
 import dev.millrace.mount.Entry;
 import java.io.IOException;
@@ -35,6 +37,8 @@ final class BindPlanner {
 
   private static final Set<String> TEMPORARY = Set.of("/tmp", "/var/tmp");
   private static final String SNAKEMAKE_CODE = "/mnt/snakemake";
+  private static final int MAX_EXAMINED_INPUTS = 16;
+  private static final int MAX_FILES_PER_INPUT = 32;
 
   private final WorkflowFolder folder;
   private final LocalUploads uploads;
@@ -63,6 +67,21 @@ final class BindPlanner {
     temporary.removeAll(binds.keySet());
     temporary.removeAll(TEMPORARY); // Every step has these.
     return new Plan(List.copyOf(binds.values()), List.copyOf(temporary));
+  }
+
+  /// The stored files that a Nextflow task reads, for choosing its machine. The server can't find
+  /// them, because they are behind symbolic links and not on the command line.
+  List<ObjectRef> likelyInputs(ContainerRequest request, Step step) {
+    return nextflow.of(request).stream()
+        .flatMap(task -> task.inputs().stream())
+        .limit(MAX_EXAMINED_INPUTS)
+        .map(folder::resolve)
+        .filter(folder::contains)
+        .flatMap(input -> folder.filesAt(input).stream().limit(MAX_FILES_PER_INPUT))
+        .map(folder::key)
+        .filter(key -> step.mayRead(folder.stored().bucket(), key))
+        .map(key -> ObjectRef.current(folder.stored().bucket(), new ObjectKey(key)))
+        .toList();
   }
 
   private boolean isTemporary(Volume volume) {

@@ -8,12 +8,14 @@ import dev.millrace.base.Text;
 import dev.millrace.cli.environments.StoredImages;
 import dev.millrace.cli.workflow.Containers.Container;
 import dev.millrace.client.operation.RecordJson;
+import dev.millrace.model.image.ImageInfo;
 import dev.millrace.model.image.ImageReference;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -25,15 +27,25 @@ final class DockerCommands {
   private static final int SHORT_ID_CHARS = 12;
 
   private static final ToolOptions GLOBAL =
-      new ToolOptions("--version|-v --debug|-D --log-level|-l= --config= --cgroup-manager=");
-  private static final ToolOptions PULL = new ToolOptions("--quiet|-q --platform=");
-  private static final ToolOptions QUERY =
-      new ToolOptions("--format|-f= --type= --all|-a --quiet|-q --no-trunc --no-stream --size|-s");
+      new ToolOptions(
+          """
+          --version|-v --debug|-D --log-level|-l= --config= --cgroup-manager= --events-backend=
+          --root= --runroot= --storage-driver= --storage-opt= --tmpdir=
+          """);
+  private static final ToolOptions PULL = new ToolOptions("--quiet|-q --platform= --tls-verify");
+  private static final ToolOptions QUERY = new ToolOptions("--format|-f= --type= --size|-s");
+  private static final ToolOptions LIST =
+      new ToolOptions("--format= --all|-a --quiet|-q --no-trunc --digests --size|-s")
+          .refusing("--filter|-f=", "lists can't be filtered here: use --format and grep");
   private static final ToolOptions STOP =
       new ToolOptions("--time|--timeout|-t= --signal|-s= --force|-f --volumes|-v");
 
   /// The part of Go's templates that selects a field, such as `{{.State.ExitCode}}`.
   private static final Pattern FIELD = Pattern.compile("\\{\\{\\s*(json\\s+)?\\.([\\w.]*)\\s*}}");
+
+  /// Go's `printf` with fields as its arguments, which Cromwell uses to list images.
+  private static final Pattern PRINTF =
+      Pattern.compile("\\{\\{\\s*printf\\s+\"([^\"]*)\"([\\s\\w.]*)}}");
 
   private final StepRunner steps;
   private final Containers containers;
@@ -74,8 +86,11 @@ final class DockerCommands {
               .words()
               .forEach(name -> call.println(images.findOrPull(name).info().id()));
       case "inspect", "image inspect", "container inspect" -> inspect(command, rest, call);
-      case "images", "image ls", "image list" -> listImages(QUERY.parse(rest), call);
-      case "ps", "container ls" -> listContainers(QUERY.parse(rest), call);
+      case "image exists" -> {
+        return rest.stream().allMatch(name -> images.find(name).isPresent()) ? 0 : 1;
+      }
+      case "images", "image ls", "image list" -> listImages(LIST.parse(rest), call);
+      case "ps", "container ls" -> listContainers(LIST.parse(rest), call);
       case "stop", "container stop" -> stop(STOP.parse(rest), Containers.TERMINATED, call);
       case "kill", "container kill" -> stop(STOP.parse(rest), Containers.KILLED, call);
       case "rm", "container rm" -> remove(STOP.parse(rest), call);
@@ -197,23 +212,26 @@ final class DockerCommands {
         call);
   }
 
-  /// Lists the images that are named, or else those that this run has used.
+  /// Lists the images that are named, or else all stored images.
   private void listImages(ToolOptions.Parsed parsed, StandInCall call) {
-    List<String> names =
+    List<ImageInfo> listed =
         parsed.words().isEmpty()
-            ? containers.all().stream().map(Container::image).distinct().toList()
-            : parsed.words();
+            ? images.all()
+            : parsed.words().stream()
+                .flatMap(name -> images.find(name).stream())
+                .map(StoredImages.Image::info)
+                .distinct()
+                .toList();
     List<Map<String, Object>> rows = new ArrayList<>();
-    for (StoredImages.Image image :
-        names.stream().flatMap(name -> images.find(name).stream()).distinct().toList()) {
-      String id = image.info().id();
-      for (String text : image.info().references()) {
+    for (ImageInfo image : listed) {
+      for (String text : image.references()) {
         ImageReference reference = ImageReference.parse(text);
         rows.add(
             Map.of(
                 "Repository", reference.repository().replaceFirst("^docker\\.io/(library/)?", ""),
                 "Tag", reference.tag().orElse("<none>"),
-                "ID", parsed.flag("--no-trunc") ? id : shortId(id)));
+                "Digest", image.digests().stream().findFirst().orElse("<none>"),
+                "ID", parsed.flag("--no-trunc") ? image.id() : shortId(image.id())));
       }
     }
     list(rows, "REPOSITORY   TAG   IMAGE ID", "{{.Repository}}   {{.Tag}}   {{.ID}}", parsed, call);
@@ -231,7 +249,9 @@ final class DockerCommands {
       ToolOptions.Parsed parsed,
       StandInCall call) {
     Optional<String> template =
-        parsed.flag("--quiet") ? Optional.of("{{.ID}}") : parsed.value("--format");
+        parsed.flag("--quiet")
+            ? Optional.of("{{.ID}}")
+            : parsed.value("--format").map(text -> text.replace("\\t", "\t"));
     if (template.isEmpty()) {
       call.println(header);
     }
@@ -269,11 +289,12 @@ final class DockerCommands {
 
   /// Fills in the fields of a `--format` template.
   static String format(String template, Map<String, Object> fields) {
-    if (FIELD.matcher(template).replaceAll("").contains("{{")) {
+    String plain = PRINTF.matcher(template).replaceAll(DockerCommands::expandPrintf);
+    if (FIELD.matcher(plain).replaceAll("").contains("{{") || plain.startsWith("table")) {
       throw DockerRun.wrong("--format", template, "only fields are supported: use {{.NAME}}");
     }
     return FIELD
-        .matcher(template.equals("json") ? "{{json .}}" : template)
+        .matcher(plain.equals("json") ? "{{json .}}" : plain)
         .replaceAll(match -> {
           Object value = fields;
           for (String name : match.group(2).split("\\.", -1)) {
@@ -286,6 +307,15 @@ final class DockerCommands {
           }
           return Matcher.quoteReplacement(match.group(1) == null ? value.toString() : json(value));
         });
+  }
+
+  /// Rewrites `{{printf "%s:%s" .A .B}}` as `{{.A}}:{{.B}}`.
+  private static String expandPrintf(MatchResult printf) {
+    String text = printf.group(1);
+    for (String field : printf.group(2).strip().split("\\s+", -1)) {
+      text = text.replaceFirst("%[sv]", "{{" + field + "}}");
+    }
+    return Matcher.quoteReplacement(text);
   }
 
   static String json(Object value) {

@@ -1,9 +1,12 @@
 package dev.millrace.cli.workflow;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
 import dev.millrace.cli.workflow.ContainerRequest.Volume;
+import dev.millrace.client.operation.RecordJson;
 import java.math.BigDecimal;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -16,6 +19,7 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /// Parses the arguments of `docker run` and `podman run`.
 final class DockerRun {
@@ -31,7 +35,8 @@ final class DockerRun {
       --init --ipc= --label|-l= --log-driver= --log-opt= --memory-swap= --memory-swappiness=
       --network|--net= --no-healthcheck --oom-kill-disable --platform= --quiet|-q --read-only
       --security-opt= --shm-size= --sig-proxy --stop-signal= --stop-timeout= --tty|-t --ulimit=
-      --user|-u= --userns=
+      --user|-u= --userns= --cgroups= --http-proxy --oom-score-adj= --passwd --systemd=
+      --tls-verify
       """;
 
   private static final ToolOptions OPTIONS =
@@ -40,10 +45,10 @@ final class DockerRun {
                   + """
                   --cidfile= --cpu-period= --cpu-quota= --cpu-shares|-c= --cpus= --cpuset-cpus=
                   --entrypoint= --env|-e= --env-file= --interactive|-i --memory|-m=
-                  --memory-reservation= --mount= --name= --pids-limit= --pull= --rm --tmpfs=
-                  --volume|-v= --workdir|-w=
+                  --memory-reservation= --mount= --name= --pids-limit= --pull= --rm --runtime=
+                  --tmpfs= --volume|-v= --workdir|-w=
                   """)
-          .refusing("--gpus= --device= --runtime=", NO_GPUS)
+          .refusing("--gpus= --device=", NO_GPUS)
           .refusing("--privileged --cap-add= --pid=", NO_PRIVILEGES)
           .refusing(
               "--publish|-p= --publish-all|-P --expose= --add-host= --dns= --link=",
@@ -95,6 +100,9 @@ final class DockerRun {
     if (words.isEmpty()) {
       throw MillraceException.invalid("run: no image was given: add one after the options");
     }
+    if (!parsed.value("--runtime").orElse("runc").matches("runc|crun")) {
+      throw wrong("--runtime", parsed.value("--runtime").orElseThrow(), NO_GPUS);
+    }
     var request = new ContainerRequest(words.getFirst(), words.subList(1, words.size()));
     for (String file : parsed.values("--env-file")) {
       variableLines(file, directory, files).forEach(line -> addVariable(request, line, variables));
@@ -105,8 +113,7 @@ final class DockerRun {
     parsed
         .values("--tmpfs")
         .forEach(text -> request.temporaryDirectories.add(target(text.split(":", 2)[0])));
-    request.entrypoint =
-        parsed.value("--entrypoint").map(text -> text.isEmpty() ? List.of() : List.of(text));
+    request.entrypoint = parsed.value("--entrypoint").map(DockerRun::entrypoint);
     request.workingDirectory = parsed.value("--workdir").map(DockerRun::target).orElse("");
     request.name = parsed.value("--name");
     request.idFile = parsed.value("--cidfile").map(directory::resolve);
@@ -118,6 +125,16 @@ final class DockerRun {
     request.removeAfterExit = parsed.flag("--rm");
     request.mayPull = !parsed.value("--pull").equals(Optional.of("never"));
     return request;
+  }
+
+  /// Podman also accepts a JSON array of words.
+  private static List<String> entrypoint(String text) {
+    if (text.matches("(?s)\\s*\\[.*]\\s*")) {
+      return Stream.of(RecordJson.read(text.getBytes(UTF_8), String[].class))
+          .map(String::valueOf)
+          .toList();
+    }
+    return text.isEmpty() ? List.of() : List.of(text);
   }
 
   /// The lines of an `--env-file`, without comments.
@@ -180,8 +197,8 @@ final class DockerRun {
             case "source", "src" -> "source";
             case "target", "destination", "dst" -> "target";
             case "readonly", "ro" -> "readonly";
-            case "rw", "consistency", "bind-propagation", "relabel", "tmpfs-size", "tmpfs-mode" ->
-                "";
+            case "rw", "readwrite" -> "writable";
+            case "consistency", "bind-propagation", "relabel", "tmpfs-size", "tmpfs-mode" -> "";
             default -> throw wrong("--mount", field, "unknown field: remove it");
           };
       fields.put(name, parts.length == 2 ? parts[1] : "true");
@@ -190,7 +207,9 @@ final class DockerRun {
     String type = fields.getOrDefault("type", "volume");
     String source = fields.getOrDefault("source", "");
     if (type.equals("bind") && !source.isEmpty()) {
-      boolean writable = !ToolOptions.isTrue(fields.getOrDefault("readonly", "false"));
+      boolean writable =
+          !ToolOptions.isTrue(fields.getOrDefault("readonly", "false"))
+              && ToolOptions.isTrue(fields.getOrDefault("writable", "true"));
       request.volumes.add(new Volume(directory.resolve(source), target, writable, true));
     } else if (type.equals("tmpfs") || (type.equals("volume") && source.isEmpty())) {
       request.temporaryDirectories.add(target);

@@ -1,6 +1,7 @@
 package dev.millrace.cli.workflow;
 
 import dev.millrace.base.ByteUnits;
+import dev.millrace.base.ShellWords;
 import dev.millrace.model.task.Resources;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -13,6 +14,13 @@ import java.util.Optional;
 /// instead of this PC. Variables are set for all engines, so they also reach one that a script
 /// starts. The user's own settings take precedence.
 final class EngineSetup {
+  /// The variable that holds the run's ID.
+  static final String RUN_VARIABLE = "MILLRACE_WORKFLOW_RUN";
+
+  /// Marks the default image in Nextflow's configuration. It looks like a registry, so Nextflow
+  /// doesn't put the pipeline's `docker.registry` in front of the image's name.
+  static final String DEFAULT_IMAGE_PREFIX = "millrace.default/";
+
   /// The folder in the mount in which cwltool's steps work.
   static final String CWL_FOLDER = ".cwltool/";
 
@@ -43,18 +51,32 @@ final class EngineSetup {
   Map<String, String> variables(Map<String, String> inherited) {
     Map<String, String> all = new HashMap<>(inherited);
     all.merge("PATH", standIns.bin().toString(), (old, first) -> first + ":" + old);
-    all.put("MILLRACE_WORKFLOW_RUN", run.id());
+    all.put(RUN_VARIABLE, run.id());
     all.put("MILLRACE_WORKFLOW_CORES", Integer.toString(cores));
     all.put("MILLRACE_WORKFLOW_MEMORY", Long.toString(memoryBytes));
     run.defaultImage().ifPresent(image -> all.put("MILLRACE_DEFAULT_IMAGE", image));
     Path hook = standIns.write("python/sitecustomize.py", StandIns.resource("sitecustomize.py"));
     all.merge("PYTHONPATH", hook.resolveSibling("").toString(), (old, first) -> first + ":" + old);
-    all.putIfAbsent(
-        "BASH_ENV", standIns.write("shell.sh", StandIns.resource("snakemake-shell.sh")).toString());
+    String ownStartup =
+        "[[ ! -f %1$s ]] || . %1$s\n"
+            .formatted(ShellWords.quoted(all.getOrDefault("BASH_ENV", "")));
+    Path startup = standIns.write("shell.sh", ownStartup + StandIns.resource("snakemake-shell.sh"));
+    all.put("BASH_ENV", startup.toString());
     addNextflow(all);
     addCwltool(all);
     addMiniwdl(all);
     return all;
+  }
+
+  /// The variables that a step gets unless its image or its engine sets them. Concurrent steps of
+  /// these engines share the pipeline's folder, where they would conflict over the same cache
+  /// files. Snakemake even makes that folder their home directory.
+  static Map<String, String> stepDefaults(RunSettings.Engine engine) {
+    return switch (engine) {
+      case NEXTFLOW -> Map.of("PYTHONDONTWRITEBYTECODE", "1");
+      case SNAKEMAKE -> Map.of("PYTHONDONTWRITEBYTECODE", "1", "XDG_CACHE_HOME", "/tmp/.cache");
+      case CWLTOOL, MINIWDL, OTHER -> Map.of();
+    };
   }
 
   private void addNextflow(Map<String, String> all) {
@@ -103,7 +125,7 @@ final class EngineSetup {
     List<String> command = new ArrayList<>(typed);
     switch (run.engine()) {
       case NEXTFLOW -> command.addAll(1, List.of("-c", nextflowConfig().toString()));
-      case SNAKEMAKE -> addSnakemake(command);
+      case SNAKEMAKE -> addSnakemake(command, cores, largestCores);
       case CWLTOOL -> {
         // For a checksum, cwltool would download every output.
         if (!has(typed, "--compute-checksum|--provenance")) {
@@ -115,9 +137,22 @@ final class EngineSetup {
     return command;
   }
 
-  /// Before Java 21, Nextflow runs only `poolSize` local tasks at once.
+  /// Before Java 21, Nextflow runs only `poolSize` local tasks at once. Without `resourceLimits`,
+  /// it refuses a task that is larger than the cluster, and a task that is larger than a worker
+  /// would plan with memory that it doesn't get. Only a selector overrides a process's own
+  /// `scratch`, which would be a folder on this PC.
   private Path nextflowConfig() {
-    String config = "poolSize = %d\nprocess.scratch = false\n".formatted(cores + 1);
+    String config =
+        """
+        poolSize = %d
+        docker.sudo = false
+        process {
+          resourceLimits = [cpus: %d, memory: '%d MB']
+          withName: '.*' { scratch = false }
+        }
+        """
+            .formatted(
+                cores + 1, largestCores, run.cluster().largest().memoryBytes() / ByteUnits.MIB);
     Optional<String> containers =
         run.defaultImage()
             .map(image ->
@@ -128,15 +163,20 @@ final class EngineSetup {
                 singularity.enabled = false
                 apptainer.enabled = false
                 """
-                    .formatted(image));
+                    .formatted(DEFAULT_IMAGE_PREFIX + image));
     return standIns.write("nextflow.config", config + containers.orElse(""));
   }
 
-  private void addSnakemake(List<String> command) {
+  /// For Snakemake, both `--cores all` and `--cores` without a value mean all cores of this PC.
+  static void addSnakemake(List<String> command, int cores, int largestCores) {
     for (int i = 1; i < command.size(); i++) {
       String word = command.get(i);
-      if (word.equals("all") && command.get(i - 1).matches("-[a-z]*[cj]|--cores|--jobs")) {
-        command.set(i, Integer.toString(cores));
+      if (word.matches("-[a-z]*[cj]|--cores|--jobs")) {
+        if (i + 1 == command.size() || command.get(i + 1).startsWith("-")) {
+          command.add(i + 1, Integer.toString(cores));
+        } else if (command.get(i + 1).equals("all")) {
+          command.set(i + 1, Integer.toString(cores));
+        }
       } else if (word.matches("(-[cj]|--cores=|--jobs=)all")) {
         command.set(i, word.replaceFirst("all$", Integer.toString(cores)));
       }

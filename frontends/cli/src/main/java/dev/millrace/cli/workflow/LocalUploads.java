@@ -3,6 +3,7 @@ package dev.millrace.cli.workflow;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.millrace.base.ByteUnits;
+import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.cli.local.LocalErrors;
@@ -20,6 +21,7 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,20 +31,27 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 
 /// Uploads what steps read from this PC, among the account's job inputs. A file or folder is
-/// uploaded once in a run, and again if it has changed. Thread-safe.
+/// uploaded once in a run, and again if it has changed or the run lasts for days. Thread-safe.
 final class LocalUploads {
   static final int MAX_FILES = 10_000;
   static final long MAX_BYTES = 256 * ByteUnits.MIB;
+
+  /// Job inputs expire, and a step would see an expired folder as empty.
+  private static final Duration MAX_AGE = Duration.ofDays(1);
+
+  private record Upload(String key, long timeMillis) {}
 
   /// A file, link or folder as it was when its bind was scanned.
   private record Item(Path path, boolean folder, long sizeBytes, FileAttributes attributes) {}
 
   private final dev.millrace.client.Files store;
   private final String prefix;
+  private final Clock clock;
   private final AtomicLong uploads = new AtomicLong();
-  private final Map<List<Item>, String> keys = new ConcurrentHashMap<>();
+  private final Map<List<Item>, Upload> sent = new ConcurrentHashMap<>();
 
-  LocalUploads(dev.millrace.client.Files store, String run) {
+  LocalUploads(dev.millrace.client.Files store, String run, Clock clock) {
+    this.clock = clock;
     this.store = store;
     this.prefix = "workflows/" + run + "/";
   }
@@ -52,7 +61,9 @@ final class LocalUploads {
   ///
   /// @throws MillraceException TOO_LARGE
   String upload(Path source) {
-    return keys.computeIfAbsent(scan(source), items -> send(source, items));
+    long now = clock.currentMillis();
+    sent.values().removeIf(upload -> now - upload.timeMillis() > MAX_AGE.toMillis());
+    return sent.computeIfAbsent(scan(source), items -> new Upload(send(source, items), now)).key();
   }
 
   /// Uploads a step's standard input.

@@ -22,11 +22,13 @@ final class NextflowTasks {
       Pattern.compile(
           "(?s)\\nnxf_launch\\(\\) \\{\\n[^\\n]*\\b(docker|podman|singularity|apptainer) ");
   private static final Pattern PATH = Pattern.compile("(?m)^export PATH=\"(.*)\"$");
+  private static final Pattern INPUT = Pattern.compile("(?m)^ +ln -s (/(?:[^\\\\\\s]++|\\\\.)++) ");
 
   /// One task.
   ///
   /// @param binFolders the folders that the pipeline adds to the task's `PATH`
-  record Task(String name, boolean inContainer, List<Path> binFolders) {}
+  /// @param inputs the files and folders that the wrapper links into the task's folder
+  record Task(String name, boolean inContainer, List<Path> binFolders, List<Path> inputs) {}
 
   private final WorkflowFolder folder;
   private final Consumer<String> localSteps;
@@ -54,6 +56,13 @@ final class NextflowTasks {
     }
   }
 
+  /// The task that has asked for a container, unless another engine did.
+  Optional<Task> of(ContainerRequest request) {
+    return Optional.ofNullable(request.variables.get(FOLDER_VARIABLE))
+        .filter(path -> path.startsWith("/"))
+        .flatMap(path -> in(Path.of(path)));
+  }
+
   /// The task that works in a folder.
   Optional<Task> in(Path taskFolder) {
     return tasks.computeIfAbsent(
@@ -75,6 +84,12 @@ final class NextflowTasks {
             .filter(entry -> entry.startsWith("/"))
             .map(Path::of)
             .toList();
-    return new Task(name, IN_CONTAINER.matcher(wrapper).find(), binFolders);
+    List<Path> inputs =
+        INPUT
+            .matcher(wrapper)
+            .results()
+            .map(match -> Path.of(match.group(1).replaceAll("\\\\(.)", "$1")))
+            .toList();
+    return new Task(name, IN_CONTAINER.matcher(wrapper).find(), binFolders, inputs);
   }
 }

@@ -9,9 +9,13 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// The commands of `singularity` and `apptainer`. Engines pull an image into a file and then run
 /// that file, so `pull` writes a placeholder that contains the image's reference. Thread-safe.
@@ -41,6 +45,13 @@ final class SingularityCommands {
   private static final Pattern LOCAL_VARIABLE =
       Pattern.compile(
           "PATH|HOME|PWD|OLDPWD|SHLVL|_|LD_LIBRARY_PATH|TMPDIR|TMP|TEMP|TEMPDIR|(SINGULARITY|APPTAINER)(ENV)?_.*");
+
+  private static final Pattern ASSIGNMENT =
+      Pattern.compile(
+          "(?:export +)?([A-Za-z_]\\w*=)('[^']*'|\"[^\"$`\\\\]*\"|[^\\s'\"$`\\\\;&|<>()~]*)\\s*");
+
+  private static final String USUAL_PATH =
+      "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
   private static final List<String> PREFIXES = List.of("SINGULARITY", "APPTAINER");
 
@@ -173,12 +184,39 @@ final class SingularityCommands {
     }
     List<String> assignments = new ArrayList<>();
     for (String file : parsed.values("--env-file")) {
-      assignments.addAll(DockerRun.variableLines(file, call.workingDirectory(), folder::readText));
+      DockerRun.variableLines(file, call.workingDirectory(), folder::readText)
+          .forEach(line -> assignments.add(assignment(line)));
     }
     for (String text : parsed.values("--env")) {
       assignments.addAll(List.of(text.split(",(?=[A-Za-z_]\\w*=)", -1)));
     }
     assignments.forEach(text -> DockerRun.addVariable(request, text, call.variables()));
+    extendPath(request);
+  }
+
+  /// Singularity evaluates an `--env-file` as a shell script. This accepts only the lines whose
+  /// meaning doesn't depend on that, and returns them as `NAME=VALUE`.
+  static String assignment(String line) {
+    Matcher parts = ASSIGNMENT.matcher(line);
+    if (!parts.matches()) {
+      throw DockerRun.wrong(
+          "--env-file", line, "the line would need a shell: write it as NAME='VALUE'");
+    }
+    return parts.group(1) + parts.group(2).replaceAll("^['\"]|['\"]$", "");
+  }
+
+  /// Applies the special variables `PREPEND_PATH` and `APPEND_PATH` to the image's `PATH`.
+  private void extendPath(ContainerRequest request) {
+    String before = request.variables.remove("PREPEND_PATH");
+    String after = request.variables.remove("APPEND_PATH");
+    if (before != null || after != null) {
+      String own = images.findOrPull(request.image).settings().variables().get("PATH");
+      request.variables.putIfAbsent(
+          "PATH",
+          Stream.of(before, Objects.requireNonNullElse(own, USUAL_PATH), after)
+              .filter(Objects::nonNull)
+              .collect(Collectors.joining(":")));
+    }
   }
 
   private void addVolumes(ContainerRequest request, ToolOptions.Parsed parsed, StandInCall call) {
@@ -203,8 +241,15 @@ final class SingularityCommands {
       request.workingDirectory = directory.toString();
     }
     parsed.value("--pwd").ifPresent(path -> request.workingDirectory = DockerRun.target(path));
-    parsed.values("--bind").stream()
+    // As with other variables, those of the user's shell describe this PC, and are left out.
+    Stream<String> boundByVariables =
+        call.variables().entrySet().stream()
+            .filter(one -> one.getKey().matches("(SINGULARITY|APPTAINER)_BIND(PATH)?"))
+            .filter(one -> !one.getValue().equals(initialVariables.get(one.getKey())))
+            .map(Map.Entry::getValue);
+    Stream.concat(boundByVariables, parsed.values("--bind").stream())
         .flatMap(text -> DockerRun.csv(text).stream())
+        .filter(text -> !text.isEmpty())
         .forEach(text -> request.volumes.add(volume(text, directory)));
     parsed.values("--mount").forEach(text -> DockerRun.addMount(request, text, directory));
     parsed.values("--scratch").stream()

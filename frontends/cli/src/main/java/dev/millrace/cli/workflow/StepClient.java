@@ -2,6 +2,7 @@ package dev.millrace.cli.workflow;
 
 import dev.millrace.base.BlockOutput;
 import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
 import dev.millrace.base.Retry;
 import dev.millrace.base.Waits;
 import dev.millrace.client.Millrace;
@@ -16,14 +17,15 @@ import dev.millrace.model.TaskLimits;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 
-/// The calls that run a step, repeated while the cluster is unreachable. An engine treats any
-/// failure as the step's own, and would give up hours of work over a restarted gateway.
+/// The calls that run a step, repeated while the cluster is unreachable or busy. An engine treats
+/// any failure as the step's own, and would give up hours of work over a restarted gateway.
 /// Thread-safe.
 final class StepClient {
   /// The server cancels a step once this process has been unreachable for this long. After a crash,
@@ -48,15 +50,21 @@ final class StepClient {
     return submitted.size();
   }
 
-  /// Submits a step. On a retry, it first checks whether the earlier attempt was accepted, so that
-  /// a lost response doesn't run the step twice.
-  JobId submit(Step step, ObjectRef image, TaskLimits limits) {
-    AtomicBoolean tried = new AtomicBoolean();
+  /// Submits a step. After an outage, it first checks whether the earlier attempt was accepted, so
+  /// that a lost response doesn't run the step twice.
+  JobId submit(Step step, ObjectRef image, TaskLimits limits, List<ObjectRef> likelyInputs) {
+    AtomicBoolean uncertain = new AtomicBoolean();
     return repeat(() -> {
-      Optional<JobId> accepted = tried.getAndSet(true) ? adopt(step) : Optional.empty();
-      JobId id = accepted.orElseGet(() -> steps.submit(step, image, limits).job().id());
-      submitted.add(id);
-      return id;
+      try {
+        Optional<JobId> accepted = uncertain.get() ? adopt(step) : Optional.empty();
+        JobId id =
+            accepted.orElseGet(() -> steps.submit(step, image, limits, likelyInputs).job().id());
+        submitted.add(id);
+        return id;
+      } catch (MillraceException e) {
+        uncertain.compareAndSet(false, e.code().isOutage());
+        throw e;
+      }
     });
   }
 
@@ -101,7 +109,7 @@ final class StepClient {
   }
 
   private <T> T repeat(Supplier<T> call) {
-    return retry.run(e -> e.code() == ErrorCode.UNAVAILABLE, call);
+    return retry.run(e -> e.code().isOutage() || e.code() == ErrorCode.BUSY, call);
   }
 
   /// Drops the bytes that an earlier attempt has already written.

@@ -1,6 +1,5 @@
 package dev.millrace.cli.workflow;
 
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
@@ -16,9 +15,8 @@ final class StepNames {
   /// The name of the engine's task if that is known, and otherwise the start of the command.
   static String of(ContainerRequest request, NextflowTasks nextflow) {
     return shorten(
-        Optional.ofNullable(request.variables.get(NextflowTasks.FOLDER_VARIABLE))
-            .filter(path -> path.startsWith("/"))
-            .flatMap(path -> nextflow.in(Path.of(path)))
+        nextflow
+            .of(request)
             .map(NextflowTasks.Task::name)
             .or(() -> miniwdlCall(request))
             .or(() -> request.name)

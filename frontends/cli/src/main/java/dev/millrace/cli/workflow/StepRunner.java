@@ -1,6 +1,7 @@
 package dev.millrace.cli.workflow;
 
 import dev.millrace.base.ByteUnits;
+import dev.millrace.base.Clock;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.RawText;
 import dev.millrace.base.Text;
@@ -16,6 +17,7 @@ import dev.millrace.model.ObjectRef;
 import dev.millrace.model.Step;
 import dev.millrace.model.StepResult;
 import dev.millrace.model.TaskLimits;
+import dev.millrace.model.image.ImageSettings;
 import dev.millrace.model.task.Resources;
 import java.io.IOException;
 import java.io.PushbackInputStream;
@@ -44,6 +46,9 @@ final class StepRunner {
       Pattern.compile(
           "(?s)(.*/)?(\\.command\\.(begin|log|out|err)|\\.exitcode|\\.nextflow.*|\\.snakemake/(log|metadata|incomplete|locks)/.*)");
 
+  /// A variable that Snakemake sets for every rule, which identifies it when a script started it.
+  private static final String SNAKEMAKE_VARIABLE = "VECLIB_MAXIMUM_THREADS";
+
   private final StepClient steps;
   private final RunSettings run;
   private final WorkflowFolder folder;
@@ -69,7 +74,7 @@ final class StepRunner {
     this.images = images;
     this.containers = containers;
     this.nextflow = nextflow;
-    this.uploads = new LocalUploads(millrace.files(), run.id());
+    this.uploads = new LocalUploads(millrace.files(), run.id(), Clock.system());
     this.binds = new BindPlanner(folder, uploads, nextflow);
   }
 
@@ -89,12 +94,17 @@ final class StepRunner {
     try {
       call.onExit(() -> container.stop(Containers.KILLED));
       request.idFile.ifPresent(file -> writeId(file, container));
-      ObjectRef image = image(request);
-      Step step = step(request, call);
+      StoredImages.Image image = image(request);
+      Step step = step(request, image.settings(), call);
+      List<ObjectRef> likelyInputs =
+          run.cluster().workers().size() > 1 ? binds.likelyInputs(request, step) : List.of();
       status =
           container.stopRequest().isDone()
               ? container.stopRequest().join()
-              : await(steps.submit(step, image, limits(request)), container, call);
+              : await(
+                  steps.submit(step, image.archive(), limits(request), likelyInputs),
+                  container,
+                  call);
       return status;
     } finally {
       container.exit().complete(status);
@@ -111,19 +121,23 @@ final class StepRunner {
     folder.writeText(file, container.id());
   }
 
-  private ObjectRef image(ContainerRequest request) {
+  private StoredImages.Image image(ContainerRequest request) {
+    String name =
+        run.defaultImage()
+            .filter(image -> request.image.equals(EngineSetup.DEFAULT_IMAGE_PREFIX + image))
+            .orElse(request.image);
     if (request.mayPull) {
-      return images.findOrPull(request.image).archive();
+      return images.findOrPull(name);
     }
     return images
-        .find(request.image)
-        .orElseThrow(
-            () -> DockerRun.wrong("image", request.image, "it isn't stored: remove --pull=never"))
-        .archive();
+        .find(name)
+        .orElseThrow(() -> DockerRun.wrong("image", name, "it isn't stored: remove --pull=never"));
   }
 
-  private Step step(ContainerRequest request, StandInCall call) {
-    Map<String, String> variables = new LinkedHashMap<>(run.variables());
+  private Step step(ContainerRequest request, ImageSettings image, StandInCall call) {
+    Map<String, String> variables = new LinkedHashMap<>(EngineSetup.stepDefaults(run.engine()));
+    variables.keySet().removeAll(image.variables().keySet());
+    variables.putAll(run.variables());
     variables.putAll(request.variables);
     Stream.concat(request.arguments.stream(), variables.values().stream())
         .filter(RawText::isIn)
@@ -172,7 +186,10 @@ final class StepRunner {
   /// A step reads its standard input from a stored file, so a pipe is read to its end first.
   private Optional<ObjectRef> input(StandInCall call) {
     StandInCall.Descriptor input = call.input();
-    if (input.isDevice() || (run.engine() != RunSettings.Engine.OTHER && isOwnInput(input))) {
+    boolean knownEngine =
+        run.engine() != RunSettings.Engine.OTHER
+            || call.variables().containsKey(SNAKEMAKE_VARIABLE);
+    if (input.isDevice() || (knownEngine && isOwnInput(input))) {
       return Optional.empty();
     }
     Optional<Path> stored = mountedFile(input);

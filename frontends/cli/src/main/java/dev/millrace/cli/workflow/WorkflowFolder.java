@@ -117,6 +117,19 @@ record WorkflowFolder(Path root, ObjectName stored, BucketTree tree) {
     return links;
   }
 
+  /// The file at a path inside the mount, or the files directly in the folder at that path.
+  List<Path> filesAt(Path real) {
+    return switch (kind(real).orElse(null)) {
+      case FILE -> List.of(real);
+      case FOLDER ->
+          tree.list(inner(real)).entrySet().stream()
+              .filter(entry -> entry.getValue() == Entry.Kind.FILE)
+              .map(entry -> real.resolve(entry.getKey()))
+              .toList();
+      case null, default -> List.of();
+    };
+  }
+
   boolean isEmptyFolder(Path real) {
     if (!kind(real).equals(Optional.of(Entry.Kind.FOLDER))) {
       return false;

@@ -10,13 +10,10 @@ import dev.millrace.cli.environments.StoredImages;
 import dev.millrace.cli.workflow.Containers.Container;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /// Runs the engine in a mounted folder, and serves the calls of its stand-ins until it exits.
@@ -46,7 +43,6 @@ final class WorkflowRun {
   private final DockerCommands docker;
   private final SingularityCommands singularity;
   private final AtomicInteger localSteps = new AtomicInteger();
-  private final Set<ProcessHandle> leftovers = ConcurrentHashMap.newKeySet();
   private volatile int interruptedStatus;
 
   WorkflowRun(Session session, RunSettings run, WorkflowFolder folder, StandIns standIns) {
@@ -77,45 +73,42 @@ final class WorkflowRun {
     builder.environment().putAll(variables);
     Process engine = builder.start();
     standIns.engineStarted(engine.pid());
+    var processes = new EngineProcesses(engine, run.id());
+    Runnable terminate = () -> interrupt(processes, Containers.TERMINATED);
     var interrupts = session.terminal().interrupts();
-    try (var _ = interrupts.insteadOfNext(() -> interrupt(engine, INTERRUPTED));
-        var _ = interrupts.insteadOfTermination(() -> interrupt(engine, Containers.TERMINATED));
-        var _ = interrupts.on(() -> kill(engine))) {
+    try (var _ = interrupts.insteadOfNext(() -> interrupt(processes, INTERRUPTED));
+        var _ = interrupts.insteadOfTermination(terminate);
+        var _ = interrupts.on(() -> kill(processes))) {
       Waits.uninterrupted(engine::waitFor);
-      standIns.engineEnded();
       stopSteps().forEach(container -> container.exit().join());
-      leftovers.forEach(ProcessHandle::destroy);
+      if (interruptedStatus != 0) {
+        processes.stopRemaining();
+      }
+      standIns.engineEnded();
     }
     return interruptedStatus == 0 ? engine.exitValue() : interruptedStatus;
   }
 
   /// Cancels the steps, but keeps the mount until the engine has saved its state.
-  private void interrupt(Process engine, int status) {
+  private void interrupt(EngineProcesses processes, int status) {
+    if (interruptedStatus != 0 && status == INTERRUPTED) {
+      kill(processes);
+      return;
+    }
     interruptedStatus = status;
     session.printNotice(
         "cancelling the running steps, and waiting for the engine to exit: interrupt again to kill it");
-    engine.descendants().forEach(leftovers::add);
-    if (status != INTERRUPTED || !isInForeground()) {
-      engine.destroy();
-    }
+    processes.askEngineToExit(status == INTERRUPTED);
     stopSteps();
-  }
-
-  private void kill(Process engine) {
-    interruptedStatus = INTERRUPTED;
-    engine.descendants().forEach(leftovers::add);
-    engine.destroyForcibly();
-  }
-
-  /// Whether a terminal sends its Ctrl-C to the engine, too. See `proc_pid_stat(5)` for the fields.
-  private static boolean isInForeground() {
-    try {
-      String stat = Files.readString(Path.of("/proc/self/stat"));
-      String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1);
-      return fields[2].equals(fields[5]);
-    } catch (IOException _) {
-      return false;
+    if (run.engine() == RunSettings.Engine.CWLTOOL) {
+      // With --parallel, cwltool deadlocks after a signal. It has no state to save.
+      processes.killAll();
     }
+  }
+
+  private void kill(EngineProcesses processes) {
+    interruptedStatus = INTERRUPTED;
+    processes.killAll();
   }
 
   private List<Container> stopSteps() {

@@ -1,13 +1,14 @@
-"""Makes cwltool and miniwdl see the size of the cluster during `millrace workflow`.
+"""Adapts cwltool and miniwdl to `millrace workflow`. Other Python programs are left alone.
 
 Both start only as many steps as fit the cores and memory of the machine they run on, and neither has a setting for
-all of that. Other Python programs are left alone.
+all of that, so they are shown the size of the cluster. The steps that cwltool runs on this PC are reported.
 """
 
 import importlib
 import os
 import sys
 from pathlib import Path
+from typing import Any
 
 ENGINES = {"cwltool", "cwl-runner", "miniwdl"}
 
@@ -26,6 +27,15 @@ def report_cluster(cores: int, memory_bytes: int) -> None:
     psutil.Process.cpu_affinity = lambda *_: list(range(cores))
 
 
+def report_local_step(event: str, arguments: "tuple[Any, ...]") -> None:
+    """An audit hook that recognizes a CWL tool by its home directory, which must be its working directory."""
+    if event == "subprocess.Popen":
+        _, words, folder, variables = arguments
+        if folder and variables and variables.get("HOME") == folder:
+            subprocess = importlib.import_module("subprocess")
+            subprocess.call(["millrace-local-step", *words], stdin=subprocess.DEVNULL)
+
+
 def load_hidden_module() -> None:
     """Loads the installation's own sitecustomize, which this file hides."""
     sys.path[:] = [entry for entry in sys.path if Path(entry) != Path(__file__).parent]
@@ -39,3 +49,4 @@ def load_hidden_module() -> None:
 load_hidden_module()
 if Path(getattr(sys, "argv", [""])[0]).name in ENGINES:
     report_cluster(int(os.environ["MILLRACE_WORKFLOW_CORES"]), int(os.environ["MILLRACE_WORKFLOW_MEMORY"]))
+    sys.addaudithook(report_local_step)

@@ -38,6 +38,16 @@ final class DockerRunTest {
   }
 
   @Test
+  void podmansOwnOptionsAreUnderstood() {
+    ContainerRequest request =
+        parse(
+            "--runtime crun --systemd=always --entrypoint [\"sh\",\"-c\"]"
+                + " --mount type=bind,src=/x,dst=/y,rw=false tools");
+    assertThat(request.entrypoint).contains(List.of("sh", "-c"));
+    assertThat(request.volumes).containsExactly(new Volume(Path.of("/x"), "/y", false, true));
+  }
+
+  @Test
   void variablesOverrideFilesWhateverTheirOrder() {
     assertThat(parse("-e A=1=2 --env-file vars -eUNSET --env=EMPTY= tools").variables)
         .containsOnly(
@@ -82,6 +92,7 @@ final class DockerRunTest {
   @ParameterizedTest
   @CsvSource({
     "--gpus all tools, GPUs",
+    "--runtime nvidia tools, GPUs",
     "--privileged tools, privileges",
     "-dit tools, foreground",
     "-p 80:80 tools, no network",

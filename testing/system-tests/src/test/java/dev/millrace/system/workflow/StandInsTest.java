@@ -11,8 +11,10 @@ import dev.millrace.testkit.TestImages;
 import java.io.BufferedReader;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -34,6 +36,10 @@ import org.junit.jupiter.api.io.TempDir;
 final class StandInsTest {
   private static final String PRELUDE =
       "set -eu; step() { docker run --rm -i -v \"$PWD:/w\" -w /w busybox sh -c \"$1\"; }\n";
+
+  private static final String IN_TERMINAL =
+      "import os, pty, sys; sys.exit(os.waitstatus_to_exitcode(pty.spawn(sys.argv[1:])))";
+  private static final int CTRL_C = 3;
 
   private Path work;
   private UpNode node;
@@ -86,7 +92,11 @@ final class StandInsTest {
   }
 
   private Process begin(String folder, String script) throws Exception {
-    ProcessBuilder builder = pc.builder(pc.words(words(folder, script))).redirectErrorStream(true);
+    return begin(pc.words(words(folder, script)));
+  }
+
+  private Process begin(List<String> command) throws Exception {
+    ProcessBuilder builder = pc.builder(command).redirectErrorStream(true);
     builder.environment().putAll(variables());
     return builder.start();
   }
@@ -157,6 +167,31 @@ final class StandInsTest {
         .isEqualTo("64\n64\n7\n125\nfirst\n1\nlinux\nbusybox:latest\n1\n");
   }
 
+  /// These are the calls of Cromwell's local backend. Its tasks get no resource options.
+  @Test
+  void cromwellFindsItsImageAndItsContainer() throws Exception {
+    String script =
+        """
+        docker images --digests --format '{{printf "%s\\t%s" .Repository .Tag}}'
+        echo '[ "$(ulimit -n)" -gt 1024 ] && exit 4' > script
+        docker run --cidfile cid -i --entrypoint sh -v "$PWD:/call:delegated" busybox /call/script < /dev/null || :
+        docker wait "$(cat cid)"; docker rm "$(cat cid)" > /dev/null
+        docker ps -q -f name=other || echo refused
+        """;
+    assertThat(ok(run("cromwell", script))).isEqualTo("busybox\tlatest\n4\nrefused\n");
+  }
+
+  @Test
+  void singularityFollowsItsSpecialVariables() throws Exception {
+    String script =
+        """
+        mkdir tools; echo 'echo found' > tools/tool; chmod +x tools/tool
+        APPTAINER_BIND=$PWD/tools:/opt/tools, APPTAINERENV_PREPEND_PATH=/opt/tools \\
+          apptainer exec docker://busybox sh -c tool < /dev/null
+        """;
+    assertThat(ok(run("special", script))).isEqualTo("found\n");
+  }
+
   @Test
   void singularityGetsOnlyTheVariablesThatTheEngineSets() throws Exception {
     String script =
@@ -211,16 +246,61 @@ final class StandInsTest {
     }
   }
 
+  /// The terminal signals the engine itself. The orphans ignore SIGINT, as background processes do.
+  @Test
+  @Tag("needs:python3")
+  void ctrlCOnATerminalAlsoStopsTheEnginesOrphans() throws Exception {
+    String script =
+        """
+        trap 'echo engine > first; exit 1' INT
+        mkfifo "$LOCAL/ready"; exec 3<> "$LOCAL/ready"
+        ( (trap 'echo orphan > second; exit' TERM; trap '' HUP; echo >&3; while :; do sleep 600 & wait; done) & )
+        ( (trap '' HUP TERM; echo >&3; exec sleep 600) & echo $! > "$LOCAL/stubborn")
+        read -r _ <&3; read -r _ <&3
+        step "echo up $MILLRACE_WORKFLOW_RUN >&2; sleep 600"
+        """;
+    List<String> command = new ArrayList<>(List.of("python3", "-c", IN_TERMINAL));
+    command.addAll(pc.words(words("terminal", script)));
+    Process terminal = begin(command);
+    try (BufferedReader output = terminal.inputReader(UTF_8)) {
+      String run = awaitStep(output);
+      terminal.getOutputStream().write(CTRL_C);
+      terminal.getOutputStream().flush();
+      assertThat(terminal.waitFor()).isEqualTo(130);
+      assertThat(ok(pc.run("jobs", "--run", run))).contains("cancelled");
+      assertThat(ok(pc.run("cat", "anna/terminal/first"))).isEqualTo("engine\n");
+      assertThat(ok(pc.run("cat", "anna/terminal/second"))).isEqualTo("orphan\n");
+      awaitExit("stubborn");
+    } finally {
+      terminal.destroyForcibly();
+    }
+  }
+
+  /// Waits until the process whose ID is in a file has exited, which leaves it without a command.
+  private void awaitExit(String idFile) throws Exception {
+    long pid = Long.parseLong(Files.readString(work.resolve(idFile)).strip());
+    Await.until(
+        "the end of process " + pid,
+        () -> ProcessHandle.of(pid).flatMap(process -> process.info().command()),
+        Optional::isEmpty);
+  }
+
   /// After a crash, Nextflow's lock keeps the next run from starting (nextflow-io/nextflow#309).
   @Test
   void aCrashLeavesNoMountNoJobAndNoLock() throws Exception {
     Process workflow =
-        begin("crash", "step \"echo up $MILLRACE_WORKFLOW_RUN >&2; sleep 600\" < /dev/null");
+        begin(
+            "crash",
+            """
+            (sleep 600 > /dev/null 2>&1 & echo $! > "$LOCAL/orphan")
+            step "echo up $MILLRACE_WORKFLOW_RUN >&2; sleep 600" < /dev/null
+            """);
     try (BufferedReader output = workflow.inputReader(UTF_8)) {
       String run = awaitStep(output);
       assertThat(run("crash", "true").err()).contains("already mounted");
       workflow.toHandle().destroyForcibly();
       var _ = output.readAllAsString(); // ends when the engine and the stand-in are gone
+      awaitExit("orphan");
       Await.until(
           "the step", () -> ok(pc.run("jobs", "--run", run)), it -> it.contains("cancelled"));
       Await.until(
