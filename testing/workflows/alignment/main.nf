@@ -1,5 +1,7 @@
 process index {
   container 'localhost/tools:latest'
+  memory '2 TB' // more than the cluster has
+  scratch true // a folder that the workers can't reach
   input: path genome
   output: path 'index'
   script: "mkdir index; bwa index -p index/genome $genome"

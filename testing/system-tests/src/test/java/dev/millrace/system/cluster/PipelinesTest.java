@@ -2,6 +2,8 @@ package dev.millrace.system.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.millrace.client.operation.NetworkOperations;
+import dev.millrace.client.operation.Operation;
 import dev.millrace.model.JobFilter;
 import dev.millrace.model.JobId;
 import dev.millrace.model.NodeId;
@@ -57,14 +59,25 @@ final class PipelinesTest {
     try (Server local =
             new Server("pipelines", server, List.of("local", "3", "--restart", "never"));
         Cluster cluster = Cluster.ofLocal(local, server)) {
+      // After an HTTPS login, the PC can move to another gateway if its own is the killed node.
+      var gateway =
+          Await.until(
+                  "the certificates of all gateways",
+                  () ->
+                      cluster
+                          .client()
+                          .call(NetworkOperations.LIST_GATEWAYS, Operation.NONE)
+                          .gateways(),
+                  all -> all.size() == 3)
+              .getFirst();
       sh(
           """
           echo long-password | $MILLRACE --home home users add anna --commands yes --password-stdin
-          url=$($MILLRACE --home home/local/1 status --json | sed 's/.*"api":"\\([^"]*\\)".*/\\1/')
-          echo long-password | $MILLRACE login "$url" --user anna --password-stdin
+          echo long-password | $MILLRACE login %s --fingerprint %s --user anna --password-stdin
           $MILLRACE environments add tools tools.tar
           for engine in nextflow snakemake cwl wdl killed; do $MILLRACE put in/ anna/$engine/; done
-          """);
+          """
+              .formatted(gateway.url(), gateway.fingerprint()));
       String nextflow = "nextflow run main.nf -profile docker";
       check("nextflow", nextflow, "counts/*.txt");
       assertThat(sh("$MILLRACE workflow anna/nextflow -- " + nextflow + " -resume 2>&1"))
@@ -82,13 +95,18 @@ final class PipelinesTest {
     }
   }
 
-  /// The alignment waits for a while first, so that its worker is killed in the middle of it.
+  /// The alignment waits for a while first, so that its worker is killed in the middle of it. This
+  /// variant has no images of its own, and a default registry, as nf-core pipelines have.
   private void killAWorker(Server local, Cluster cluster) throws Exception {
-    sh("sed 's/bwa mem/sleep 15; &/' in/main.nf | $MILLRACE put - anna/killed/main.nf");
+    sh(
+        """
+        sed 's/bwa mem/sleep 15; &/; /container/d' in/main.nf | $MILLRACE put - anna/killed/main.nf
+        echo "docker.registry = 'registry.invalid'" | $MILLRACE put - anna/killed/nextflow.config
+        """);
     var status = cluster.awaitHealth();
     var run =
         new FutureTask<>(
-            () -> check("killed", "nextflow run main.nf -profile docker", "counts/*.txt"));
+            () -> check("killed --default-image tools", "nextflow run main.nf", "counts/*.txt"));
     Thread.ofPlatform().start(run);
     Map.Entry<JobId, NodeId> victim =
         Await.until("an alignment", () -> runningAlignment(cluster), Optional::isPresent)
@@ -96,9 +114,10 @@ final class PipelinesTest {
     local.killChild(Cluster.node(status, victim.getValue()).pid());
     run.get();
     assertThat(cluster.client().jobs().pieces(victim.getKey(), 0).attempts())
-        .hasSizeGreaterThan(1)
         .filteredOn(attempt -> attempt.outcome() == TaskAttempt.Outcome.FINISHED)
-        .hasSize(1);
+        .map(TaskAttempt::node)
+        .hasSize(1)
+        .doesNotContain(victim.getValue());
   }
 
   private static Optional<Map.Entry<JobId, NodeId>> runningAlignment(Cluster cluster) {

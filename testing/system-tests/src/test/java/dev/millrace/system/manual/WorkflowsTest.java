@@ -72,6 +72,47 @@ final class WorkflowsTest {
   }
 
   @Test
+  @Tag("needs:debian-java")
+  @Tag("needs:dpkg-deb")
+  @Tag("needs:fuse")
+  @Tag("fetch:cwl-wdl")
+  @Tag("fetch:nextflow")
+  @Tag("fetch:snakemake")
+  void stepsWithoutAnImageAreReported() throws Exception {
+    String path =
+        String.join(
+            ":",
+            Path.of("../workflows").toAbsolutePath().toString(),
+            OutsideTools.offlinePath(),
+            OutsideTools.folder("snakemake") + "/venv/bin",
+            OutsideTools.folder("cwl-wdl") + "/conda/bin");
+    // Environment modules set BASH_ENV, which must not displace the hook for Snakemake.
+    String commands =
+        """
+        export XDG_CACHE_HOME=$PWD/cache XDG_STATE_HOME=$PWD/state NXF_HOME=$PWD/nxf
+        ./millrace up --detach; ./millrace mb lab
+        ./millrace put docs/examples/workflows/ lab/
+        ./millrace put docs/examples/samples/recordings/ lab/recordings/
+        echo '{cwlVersion: v1.2, class: CommandLineTool, baseCommand: date, inputs: [], outputs: []}' |
+          ./millrace put - lab/date.cwl
+        BASH_ENV=/dev/null ./millrace workflow lab -- snakemake 2>&1
+        ./millrace workflow lab -- nextflow run main.nf 2>&1
+        ./millrace workflow lab -- cwltool date.cwl 2>&1
+        """;
+    try (PageCommands reader = new PageCommands(folder)) {
+      Map<String, String> variables =
+          Map.of("PATH", path, "NEXTFLOW_LIBRARIES", OutsideTools.classPath("nextflow"));
+      assertThat(reader.run(commands, variables))
+          .containsSubsequence(
+              "the step 'wc -l < recordings/bed-",
+              "no step ran on the cluster, and 3 on this PC",
+              "the step 'total' has no container image, so it runs on this PC",
+              "no step ran on the cluster, and 3 on this PC",
+              "the step 'date' has no container image");
+    }
+  }
+
+  @Test
   void aStepThatFailsBringsBackItsStatusAndItsLog() throws Exception {
     String step =
         """
