@@ -4,6 +4,7 @@ import dev.millrace.model.KeyHistory;
 import dev.millrace.model.KeyScope;
 import dev.millrace.model.Listed;
 import dev.millrace.model.ObjectKey;
+import dev.millrace.model.ObjectRef;
 import dev.millrace.model.StoredVersion;
 import dev.millrace.model.VersionId;
 import dev.millrace.model.catalog.CatalogQuery;
@@ -40,16 +41,21 @@ public record MoveTrail(Catalog catalog) {
       name = move.get().to();
       id = move.get().copy().orElse(id);
     }
-    if (name.equals(first)) {
-      return Optional.empty();
+    if (!name.equals(first) && lives(name, id)) {
+      return Optional.of(name);
     }
+    // A rename leaves the version in the trash, from where it can be restored and moved again.
+    ObjectRef present = MoveRecord.present(catalog::query, ObjectRef.of(version));
+    return Optional.of(KeyScope.of(present.bucket(), present.key()))
+        .filter(it -> !it.equals(first) && lives(it, version.id()));
+  }
+
+  private boolean lives(KeyScope name, VersionId id) {
     List<Listed> history =
         new UncheckedVersionLookup(catalog).history(name.bucket(), new ObjectKey(name.path()));
-    boolean lives =
-        !history.isEmpty()
-            && !history.getFirst().deleteMarker()
-            && new KeyHistory(history).trash().stream().map(Listed::version).noneMatch(id::equals);
-    return lives ? Optional.of(name) : Optional.empty();
+    return !history.isEmpty()
+        && !history.getFirst().deleteMarker()
+        && new KeyHistory(history).trash().stream().map(Listed::version).noneMatch(id::equals);
   }
 
   private Optional<MoveRecord> next(KeyScope name, VersionId id, long afterSequence) {
