@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.millrace.node.EmbeddedNode;
 import dev.millrace.node.backup.BackupShell;
 import dev.millrace.node.fixture.Lab;
+import dev.millrace.records.UncheckedVersionLookup;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -73,6 +75,26 @@ final class EraseInSnapshotsTest {
   }
 
   @Test
+  void aRenamedFileStaysInASnapshotEvenIfItsOldVersionHadLeftTheTrash() {
+    inNode(node -> {
+      Lab.put(node, "lab/bed/ecg", "adams\n");
+      Erasing.rename(node, "lab/bed/ecg", "lab/adams/ecg");
+    });
+    String before = shell.snapshot();
+    inNode(node -> {
+      Erasing.purge(node, "lab/bed/");
+      Lab.put(node, "lab/bed/ecg", "baker\n");
+    });
+    shell.ok("erase --yes lab/bed/");
+    shell.snapshot();
+    assertThat(contents(before)).containsExactly("adams", "adams");
+
+    shell.ok("erase --yes lab/adams/");
+    shell.snapshot();
+    assertThat(contents(before)).isEmpty();
+  }
+
+  @Test
   void aMixedResultThatOnlyASnapshotHasIsListedApartAndGoesWithMixed() {
     inNode(node -> List.of("adams", "baker").forEach(it -> Lab.put(node, "lab/" + it, it + "\n")));
     shell.ok("run sort mr://lab/adams mr://lab/baker -o mr://lab/both");
@@ -95,15 +117,16 @@ final class EraseInSnapshotsTest {
     }
   }
 
-  /// The contents of the files that a restore of the snapshot has.
+  /// The contents of all versions in a restore of the snapshot.
   private List<String> contents(String snapshot) {
     String home = "restored" + ++restores;
     shell.ok("backup restore usb KEY --home " + home + " --snapshot " + snapshot);
     List<String> contents = new ArrayList<>();
     try (var node = EmbeddedNode.open(temp.resolve(home))) {
-      Erasing.holding(node, "").stream()
-          .filter(name -> name.startsWith("lab/"))
-          .forEach(name -> contents.add(Lab.get(node, Lab.ref(name)).strip()));
+      new UncheckedVersionLookup(node.catalog())
+          .list(Erasing.scope("lab/"), true, Optional.empty())
+          .filter(it -> !it.deleteMarker())
+          .forEach(it -> contents.add(Lab.get(node, it.in(Lab.LAB)).strip()));
     }
     return contents;
   }

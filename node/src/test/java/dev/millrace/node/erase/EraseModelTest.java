@@ -5,8 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.millrace.balancer.JobCleanup;
 import dev.millrace.base.Clock;
 import dev.millrace.base.Id128;
-import dev.millrace.client.MultipartUpload;
-import dev.millrace.client.ObjectStore;
 import dev.millrace.client.operation.BackupOperations;
 import dev.millrace.client.operation.BackupOperations.StartBackupTask;
 import dev.millrace.client.operation.EraseOperations.Erasure;
@@ -14,7 +12,6 @@ import dev.millrace.client.operation.EraseOperations.Group;
 import dev.millrace.client.operation.MoveOperations;
 import dev.millrace.client.operation.SnapshotFileOperations.GetFiles;
 import dev.millrace.model.JobId;
-import dev.millrace.model.ObjectDetails;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.Program;
 import dev.millrace.model.ProgramSettings;
@@ -22,7 +19,6 @@ import dev.millrace.model.Stored;
 import dev.millrace.model.VersionId;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogQuery;
-import dev.millrace.model.catalog.ObjectCondition;
 import dev.millrace.model.catalog.Precondition;
 import dev.millrace.model.catalog.RecordChange;
 import dev.millrace.model.catalog.SourceRecords;
@@ -30,8 +26,6 @@ import dev.millrace.node.EmbeddedNode;
 import dev.millrace.node.fixture.Lab;
 import dev.millrace.records.Records;
 import dev.millrace.records.UncheckedVersionLookup;
-import java.io.ByteArrayInputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -280,21 +274,8 @@ final class EraseModelTest {
     model.put(to, patients(List.of(from)));
   }
 
-  /// Copies as an S3 client does with a large file.
   private void copyInParts(String from, String to) {
-    var bytes =
-        new ByteArrayInputStream(Lab.get(node, Lab.ref(from)).getBytes(StandardCharsets.UTF_8));
-    var body = new ObjectStore.Body(bytes, Optional.empty(), Optional.empty(), Optional::empty);
-    var target =
-        new ObjectStore.NewObject(
-            Lab.LAB, Lab.ref(to).key(), Map.of(), ObjectDetails.NONE, Optional.empty());
-    MultipartUpload upload = node.files().objects().begin(target);
-    String etag =
-        upload.put(1, body.copiedFrom(node.files().stat(Lab.ref(from))), Optional.empty()).etag();
-    upload.complete(
-        List.of(1),
-        _ -> new MultipartUpload.Whole(etag + "-1", Optional.empty()),
-        ObjectCondition.NONE);
+    Erasing.copyInParts(node, from, to);
     model.put(to, patients(List.of(from)));
   }
 

@@ -1,26 +1,35 @@
 package dev.millrace.node.erase;
 
 import static dev.millrace.node.fixture.Lab.ref;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.client.Files;
 import dev.millrace.client.Jobs;
 import dev.millrace.client.Millrace;
+import dev.millrace.client.MultipartUpload;
+import dev.millrace.client.ObjectStore;
 import dev.millrace.client.operation.EraseOperations.Erase;
 import dev.millrace.client.operation.EraseOperations.Erasure;
 import dev.millrace.client.operation.EraseOperations.Group;
 import dev.millrace.client.operation.EraseOperations.Item;
 import dev.millrace.client.operation.MoveOperations;
+import dev.millrace.client.operation.TrashOperations;
 import dev.millrace.model.Bucket;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.JobInfo;
 import dev.millrace.model.KeyScope;
 import dev.millrace.model.ListRequest;
+import dev.millrace.model.ObjectDetails;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.Program;
+import dev.millrace.model.catalog.ObjectCondition;
+import dev.millrace.node.EmbeddedNode;
 import dev.millrace.node.fixture.Lab;
 import dev.millrace.records.UncheckedVersionLookup;
+import java.io.ByteArrayInputStream;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -61,6 +70,27 @@ public final class Erasing {
   public static void rename(Millrace who, String from, String to) {
     who.files().copy(ref(from), ref(to).bucket(), ref(to).key());
     who.files().delete(ref(from).bucket(), ref(from).key());
+  }
+
+  /// Copies a file in one multipart upload, as an S3 client does with a large file.
+  static void copyInParts(EmbeddedNode who, String from, String to) {
+    var bytes = new ByteArrayInputStream(Lab.get(who, ref(from)).getBytes(UTF_8));
+    var body = new ObjectStore.Body(bytes, Optional.empty(), Optional.empty(), Optional::empty);
+    var target =
+        new ObjectStore.NewObject(
+            ref(to).bucket(), ref(to).key(), Map.of(), ObjectDetails.NONE, Optional.empty());
+    MultipartUpload upload = who.files().objects().begin(target);
+    String etag =
+        upload.put(1, body.copiedFrom(who.files().stat(ref(from))), Optional.empty()).etag();
+    upload.complete(
+        List.of(1),
+        _ -> new MultipartUpload.Whole(etag + "-1", Optional.empty()),
+        ObjectCondition.NONE);
+  }
+
+  /// Empties the trash of a file or a folder.
+  static void purge(Millrace who, String name) {
+    who.call(TrashOperations.PURGE, new TrashOperations.Purge(scope(name), Optional.empty()));
   }
 
   public static JobInfo run(Millrace node, Program program, String output, String... inputs) {

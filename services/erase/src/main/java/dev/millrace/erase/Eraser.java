@@ -83,8 +83,10 @@ final class Eraser {
             new FormerNames(
                 parts.catalog(), order.target(), order::covers, order.storedUntilMillis()),
             new RenamedFileHistory(
-                parts,
-                order,
+                parts.catalog(),
+                parts.keys(),
+                Set.of(order.target()),
+                order::excepts,
                 earlier.stream()
                     .filter(it -> order.covers(it.name()))
                     .collect(Collectors.toMap(TracedVersion::id, TracedVersion::lead))));

@@ -67,7 +67,7 @@ final class ErasureTrace {
                 new ShippedFolders(catalog, bytes).missingSourceRecords(unreadableArchives::add))
             .flatMap(List::stream)
             .toList();
-    var renames = new RenameTrace(versions, scope, results);
+    var renames = new RenameTrace(catalog, keys, scope, results);
     do {
       // Repeat the version scan until it finds nothing new. The other rules assume that a source
       // version that the scan didn't find no longer exists.

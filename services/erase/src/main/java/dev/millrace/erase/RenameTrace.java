@@ -1,10 +1,13 @@
 package dev.millrace.erase;
 
+import dev.millrace.erase.CopyGroups.Copy;
 import dev.millrace.model.KeyScope;
 import dev.millrace.model.Listed;
 import dev.millrace.model.VersionId;
 import dev.millrace.model.catalog.MoveRecord;
+import dev.millrace.net.Catalog;
 import dev.millrace.records.UncheckedVersionLookup;
+import dev.millrace.wire.crypto.MasterKeys;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
@@ -28,6 +31,8 @@ final class RenameTrace {
   /// A copy is a rename when its source is deleted within this time.
   private static final long RENAME_MILLIS = 60_000;
 
+  private final Catalog catalog;
+  private final MasterKeys keys;
   private final UncheckedVersionLookup versions;
   private final ErasureScope scope;
   private final TraceResults results;
@@ -35,11 +40,16 @@ final class RenameTrace {
   /// The versions that the named files had under other names.
   private final Set<VersionId> renamed = new HashSet<>();
 
-  /// The earlier versions found by the last run.
+  /// The earlier versions that have been found under former names.
   private final Set<VersionId> earlier = new HashSet<>();
 
-  RenameTrace(UncheckedVersionLookup versions, ErasureScope scope, TraceResults results) {
-    this.versions = versions;
+  /// The earlier versions that [#confirmEarlier] has already accepted or rejected.
+  private final Set<VersionId> decided = new HashSet<>();
+
+  RenameTrace(Catalog catalog, MasterKeys keys, ErasureScope scope, TraceResults results) {
+    this.catalog = catalog;
+    this.keys = keys;
+    this.versions = new UncheckedVersionLookup(catalog);
     this.scope = scope;
     this.results = results;
   }
@@ -55,7 +65,7 @@ final class RenameTrace {
   void run() {
     Collection<List<TracedVersion>> groups =
         results.existing().stream().collect(Collectors.groupingBy(TracedVersion::storage)).values();
-    groups.forEach(this::confirmEarlier);
+    confirmEarlier();
     Map<VersionId, TracedVersion> existing =
         results.existing().stream().collect(Collectors.toMap(TracedVersion::id, it -> it));
     scope.moves().stream().filter(move -> !move.whole()).forEach(it -> follow(it, existing));
@@ -66,7 +76,7 @@ final class RenameTrace {
           .filter(copies -> copies.size() > 1 && copies.stream().anyMatch(this::isOfFile))
           .forEach(copies -> copies.forEach(source -> follow(source, copies)));
     } while (renamed.size() > before);
-    groups.forEach(this::confirmEarlier);
+    confirmEarlier();
   }
 
   /// Follows a recorded rename. If the copy no longer exists, its source is treated like an earlier
@@ -108,9 +118,23 @@ final class RenameTrace {
   /// Confirms that earlier versions belong to the erased file. Several files can use one name in
   /// turn, so an earlier version that is current somewhere else was a different file, and remains
   /// only a possible match.
-  private void confirmEarlier(List<TracedVersion> copies) {
-    for (TracedVersion version : copies) {
-      if (earlier.remove(version.id()) && copies.stream().noneMatch(this::isCurrent)) {
+  private void confirmEarlier() {
+    List<TracedVersion> undecided =
+        results.existing().stream()
+            .filter(it -> earlier.contains(it.id()) && !decided.contains(it.id()))
+            .toList();
+    if (undecided.isEmpty()) {
+      return;
+    }
+    var groups =
+        new CopyGroups(
+            catalog,
+            keys,
+            undecided.stream().map(TracedVersion::content).collect(Collectors.toSet()));
+    for (TracedVersion version : undecided) {
+      decided.add(version.id());
+      if (groups.of(version.id()).stream()
+          .noneMatch(copy -> !results.isSpared(copy.id()) && isCurrent(copy))) {
         results.expect(
             version.id(), new Derivation(DerivationDistance.OWN, version.lead().reason()));
         renamed.add(version.id());
@@ -118,11 +142,8 @@ final class RenameTrace {
     }
   }
 
-  private boolean isCurrent(TracedVersion version) {
-    return versions
-        .current(version.name())
-        .limit(1)
-        .anyMatch(it -> it.version().equals(version.id()));
+  private boolean isCurrent(Copy copy) {
+    return versions.current(copy.name()).limit(1).anyMatch(it -> it.version().equals(copy.id()));
   }
 
   private boolean isOfFile(TracedVersion version) {

@@ -1,48 +1,73 @@
 package dev.millrace.erase;
 
-import dev.millrace.base.Id128;
-import dev.millrace.content.erased.ErasureHashes;
+import dev.millrace.erase.CopyGroups.Copy;
 import dev.millrace.model.ContentTag;
 import dev.millrace.model.KeyScope;
 import dev.millrace.model.Listed;
 import dev.millrace.model.VersionId;
+import dev.millrace.net.Catalog;
 import dev.millrace.records.UncheckedVersionLookup;
+import dev.millrace.wire.crypto.MasterKeys;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /// Finds deleted versions in an erasure's target that are really the history of a live file
 /// elsewhere. `mv`, S3 clients and release 0.3 rename a file by copying and deleting it, which
 /// leaves its old versions under a name that another file can then take. Not thread-safe.
+///
+/// For example, `a` is renamed to `b`, and later `b` is renamed to `c`. Normally the first rename
+/// is recognised by the version that is left at `b`, which was stored just before `a` was deleted.
+/// But that version is gone if `b` is in an unversioned bucket, or if the trash was emptied. All
+/// that is known then is that `c` is a copy of `a` and was stored after `a` was deleted. Such a
+/// copy counts as the renamed file, unless the catalog's records show that it comes from an
+/// ordinary copy.
 final class RenamedFileHistory {
   /// A delete marker and the versions between it and the previous marker, newest first.
-  private record Deletion(long millis, List<Listed> versions) {}
+  private record Deletion(KeyScope name, long millis, List<Listed> versions) {}
 
-  private record Copy(KeyScope name, VersionId id, long millis) {}
+  /// The present name of a renamed file.
+  ///
+  /// @param observed whether the copy that the rename created still exists. Otherwise, the rename
+  ///   merely can't be ruled out
+  private record Destination(KeyScope name, boolean observed) {
+    Derivation derivation() {
+      return new Derivation(
+          DerivationDistance.POSSIBLE,
+          "a version of a file that %s renamed to %s"
+              .formatted(observed ? "was" : "may have been", name));
+    }
+  }
 
-  private final EraseOrder order;
+  private final Set<KeyScope> scopes;
+  private final Predicate<KeyScope> excepted;
   private final UncheckedVersionLookup versions;
-
-  /// Identifies each version's stored data, which a version shares with its copies.
-  private final Map<VersionId, Id128> storages = new HashMap<>();
-
-  private final Map<Id128, List<Copy>> copiesByStorage = new HashMap<>();
   private final Map<VersionId, Derivation> derivations = new HashMap<>();
-  private final Map<VersionId, KeyScope> liveNames = new HashMap<>();
+  private final Map<VersionId, Destination> destinations = new HashMap<>();
+  private final Map<Copy, Boolean> liveness = new HashMap<>();
 
   /// Scans all versions once, if the target contains a deleted version.
   ///
+  /// @param scopes the files and folders that make up the target
+  /// @param excepted tests whether a name is excluded from the erasure
   /// @param earlierFindings the results of earlier searches. A version that they reported only as a
   ///   possible match is never destroyed later, even if its live file is deleted during the erasure
   RenamedFileHistory(
-      EraseParts parts, EraseOrder order, Map<VersionId, Derivation> earlierFindings) {
-    this.order = order;
-    this.versions = new UncheckedVersionLookup(parts.catalog());
+      Catalog catalog,
+      MasterKeys keys,
+      Set<KeyScope> scopes,
+      Predicate<KeyScope> excepted,
+      Map<VersionId, Derivation> earlierFindings) {
+    this.scopes = scopes;
+    this.excepted = excepted;
+    this.versions = new UncheckedVersionLookup(catalog);
     List<Deletion> deletions = deletions();
     if (deletions.isEmpty()) {
       return;
@@ -51,23 +76,14 @@ final class RenamedFileHistory {
         deletions.stream()
             .map(it -> ContentTag.of(it.versions.getFirst()))
             .collect(Collectors.toSet());
-    VersionScan.all(parts.catalog())
-        .filter(version -> contents.contains(ContentTag.of(version)))
-        .forEach(version -> {
-          Id128 storage = ErasureHashes.storage(version, parts.keys());
-          var name = KeyScope.of(version.bucket(), version.key());
-          storages.put(version.id(), storage);
-          copiesByStorage
-              .computeIfAbsent(storage, _ -> new ArrayList<>())
-              .add(new Copy(name, version.id(), version.storedMillis()));
-        });
+    var groups = new CopyGroups(catalog, keys, contents);
     for (Deletion deletion : deletions) {
-      Optional<KeyScope> live = liveName(deletion);
+      Optional<Destination> destination =
+          afterRename(deletion, groups).or(() -> afterLostRename(deletion, groups));
       for (Listed version : deletion.versions) {
-        live.ifPresent(name -> liveNames.put(version.version(), name));
-        live.map(name ->
-                new Derivation(
-                    DerivationDistance.POSSIBLE, "a version of a file that was renamed to " + name))
+        destination.ifPresent(it -> destinations.put(version.version(), it));
+        destination
+            .map(Destination::derivation)
             .or(() -> Optional.ofNullable(earlierFindings.get(version.version())))
             .filter(derivation -> derivation.group() == DerivationDistance.POSSIBLE)
             .ifPresent(derivation -> derivations.put(version.version(), derivation));
@@ -79,20 +95,23 @@ final class RenamedFileHistory {
   private List<Deletion> deletions() {
     List<Deletion> deletions = new ArrayList<>();
     int count = 0;
-    boolean deleted = false;
-    // Stop at `MAX_VERSIONS`, because the erasure's search fails above that limit anyway.
-    for (var all = versions.list(order.target(), true, Optional.empty()).iterator();
-        all.hasNext() && count <= Eraser.MAX_VERSIONS; ) {
-      Listed entry = all.next();
-      deleted = entry.deleteMarker() || (deleted && !entry.current());
-      if (order.excepts(KeyScope.of(order.target().bucket(), entry.key()))) {
-        continue;
-      }
-      if (entry.deleteMarker()) {
-        deletions.add(new Deletion(entry.storedMillis(), new ArrayList<>()));
-      } else if (deleted) {
-        deletions.getLast().versions.add(entry);
-        count++;
+    for (KeyScope scope : scopes) {
+      boolean deleted = false;
+      // Stop at `MAX_VERSIONS`, because an erasure's search fails above that limit anyway.
+      for (var all = versions.list(scope, true, Optional.empty()).iterator();
+          all.hasNext() && count <= Eraser.MAX_VERSIONS; ) {
+        Listed entry = all.next();
+        KeyScope name = KeyScope.of(scope.bucket(), entry.key());
+        deleted = entry.deleteMarker() || (deleted && !entry.current());
+        if (excepted.test(name)) {
+          continue;
+        }
+        if (entry.deleteMarker()) {
+          deletions.add(new Deletion(name, entry.storedMillis(), new ArrayList<>()));
+        } else if (deleted) {
+          deletions.getLast().versions.add(entry);
+          count++;
+        }
       }
     }
     deletions.removeIf(it -> it.versions.isEmpty());
@@ -100,43 +119,78 @@ final class RenamedFileHistory {
     return deletions;
   }
 
-  /// Returns the present name of a file whose deletion was a rename.
-  private Optional<KeyScope> liveName(Deletion deletion) {
+  /// Returns the present name of a file that was copied just before its deletion.
+  private Optional<Destination> afterRename(Deletion deletion, CopyGroups groups) {
     Listed source = deletion.versions.getFirst();
-    KeyScope name = KeyScope.of(order.target().bucket(), source.key());
-    List<Copy> copies =
-        Optional.ofNullable(storages.get(source.version()))
-            .map(copiesByStorage::get)
-            .orElse(List.of());
+    List<Copy> copies = groups.of(source.version());
     return copies.stream()
-        .filter(copy -> !copy.name.equals(name))
-        .filter(copy -> RenameTrace.isRename(source.storedMillis(), copy.millis, deletion.millis))
+        .filter(copy -> !copy.name().equals(deletion.name))
+        .filter(copy -> RenameTrace.isRename(source.storedMillis(), copy.millis(), deletion.millis))
         .map(copy ->
-            isOutside(copy) ? liveName(copies) : Optional.ofNullable(liveNames.get(copy.id)))
+            isOutside(copy)
+                ? liveName(copies).map(it -> new Destination(it, true))
+                : Optional.ofNullable(destinations.get(copy.id())))
         .flatMap(Optional::stream)
         .findFirst();
+  }
+
+  /// Returns the name of a live copy that may be the end of a chain of renames whose first link no
+  /// longer exists.
+  private Optional<Destination> afterLostRename(Deletion deletion, CopyGroups groups) {
+    return groups.of(deletion.versions.getFirst().version()).stream()
+        .filter(copy -> isOutside(copy) && !isOrdinaryCopy(copy, deletion, groups) && isLive(copy))
+        .map(copy -> new Destination(copy.name(), false))
+        .findFirst();
+  }
+
+  /// Returns whether a copy provably doesn't come from a rename of the deleted file. That is the
+  /// case if the copy or one of its recorded sources is too old for that, or was made from the
+  /// deleted version afterwards, as by `backup get`.
+  private static boolean isOrdinaryCopy(Copy last, Deletion deletion, CopyGroups groups) {
+    Listed deleted = deletion.versions.getFirst();
+    Set<Copy> seen = new HashSet<>(); // Clients can record sources, so there may be a cycle.
+    for (Copy copy = last; seen.add(copy); ) {
+      boolean later = copy.millis() > deletion.millis;
+      if (!later && !RenameTrace.isRename(deleted.storedMillis(), copy.millis(), deletion.millis)) {
+        return true;
+      }
+      Optional<Copy> source = groups.sourceOf(copy);
+      if (source.isEmpty()) {
+        return false;
+      }
+      if (source.get().id().equals(deleted.version())) {
+        return later;
+      }
+      copy = source.get();
+    }
+    return false;
   }
 
   /// Returns the name of a live copy outside the target, preferring an excluded name.
   private Optional<KeyScope> liveName(List<Copy> copies) {
     return copies.stream()
         .filter(this::isOutside)
-        .sorted(Comparator.comparing(copy -> !order.excepts(copy.name)))
+        .sorted(Comparator.comparing(copy -> !excepted.test(copy.name())))
         .filter(this::isLive)
         .map(Copy::name)
         .findFirst();
   }
 
   private boolean isOutside(Copy copy) {
-    return !copy.name.bucket().system() && !order.covers(copy.name);
+    KeyScope name = copy.name();
+    return !name.bucket().system()
+        && (excepted.test(name) || name.withAncestors().stream().noneMatch(scopes::contains));
   }
 
   /// Whether the copy is a version of a file that has not been deleted since.
   private boolean isLive(Copy copy) {
-    return versions
-        .list(copy.name, true, Optional.empty())
-        .takeWhile(entry -> !entry.deleteMarker())
-        .anyMatch(entry -> entry.version().equals(copy.id));
+    return liveness.computeIfAbsent(
+        copy,
+        _ ->
+            versions
+                .list(copy.name(), true, Optional.empty())
+                .takeWhile(entry -> !entry.deleteMarker())
+                .anyMatch(entry -> entry.version().equals(copy.id())));
   }
 
   /// If a version belongs to a file that was renamed away, returns its classification as a possible
@@ -147,6 +201,8 @@ final class RenamedFileHistory {
 
   /// Returns whether the live file that this version belongs to is excluded from the erasure.
   boolean isExcepted(VersionId id) {
-    return Optional.ofNullable(liveNames.get(id)).filter(order::excepts).isPresent();
+    return Optional.ofNullable(destinations.get(id))
+        .filter(it -> it.observed && excepted.test(it.name))
+        .isPresent();
   }
 }

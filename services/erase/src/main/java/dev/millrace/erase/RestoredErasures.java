@@ -18,8 +18,12 @@ import dev.millrace.net.Catalog;
 import dev.millrace.records.Records;
 import dev.millrace.wire.crypto.MasterKeys;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// Reapplies erasures to a restored catalog before anyone can read it. The restored state can
@@ -27,7 +31,14 @@ import java.util.stream.Stream;
 /// See decision 91.
 public final class RestoredErasures {
   /// @param chosen the part of the list to apply. Exclusions are taken from the whole list
-  private record Erased(ErasedList list, ErasedList chosen, Group upTo, MasterKeys keys)
+  /// @param renamedAway the versions that belong to a live file under a name that wasn't erased. An
+  ///   erasure keeps these, but can't have marked them if they had left the trash by then
+  private record Erased(
+      ErasedList list,
+      ErasedList chosen,
+      Group upTo,
+      MasterKeys keys,
+      Predicate<VersionId> renamedAway)
       implements ErasureScope {
     @Override
     public boolean names(KeyScope name, long millis) {
@@ -36,14 +47,16 @@ public final class RestoredErasures {
 
     @Override
     public Optional<Derivation> derivation(StoredVersion version) {
-      return chosen.covers(version, keys) && list.covers(version, keys)
-          ? Optional.of(NAMED)
-          : Optional.empty();
+      boolean covered =
+          chosen.covers(version, keys)
+              && list.covers(version, keys)
+              && (!renamedAway.test(version.id()) || list.coversData(version, keys));
+      return covered ? Optional.of(NAMED) : Optional.empty();
     }
 
     @Override
     public Optional<DerivationDistance> ofEarlier(VersionId id, KeyScope name, long millis) {
-      return names(name, millis) && !list.isAnotherFile(id)
+      return names(name, millis) && !list.isAnotherFile(id) && !renamedAway.test(id)
           ? Optional.of(DerivationDistance.OWN)
           : Optional.empty();
     }
@@ -107,11 +120,28 @@ public final class RestoredErasures {
   /// erasures.
   private static Stream<Supplier<ErasePlan>> plans(
       Catalog catalog, ErasedList list, MasterKeys keys, Clock clock) {
-    return Stream.of(
-            new Erased(list, list.withMixed(), Group.MIXED, keys),
-            new Erased(list, list, Group.OWN, keys))
-        .filter(subject -> !subject.chosen().isEmpty())
-        .map(subject -> () -> plan(catalog, subject, clock));
+    return Stream.of(Group.MIXED, Group.OWN)
+        .filter(upTo -> !chosen(list, upTo).isEmpty())
+        .map(upTo -> () -> plan(catalog, subject(catalog, list, upTo, keys), clock));
+  }
+
+  private static ErasedList chosen(ErasedList list, Group upTo) {
+    return upTo == Group.OWN ? list : list.withMixed();
+  }
+
+  private static Erased subject(Catalog catalog, ErasedList list, Group upTo, MasterKeys keys) {
+    // The marks don't distinguish --mixed from --all, which destroys renamed files too.
+    Set<KeyScope> names =
+        upTo == Group.OWN
+            ? VersionScan.all(catalog)
+                .filter(version -> list.covers(version, keys))
+                .map(version -> KeyScope.of(version.bucket(), version.key()))
+                .filter(name -> !name.folder())
+                .collect(Collectors.toSet())
+            : Set.of();
+    var renamed = new RenamedFileHistory(catalog, keys, names, _ -> false, Map.of());
+    return new Erased(
+        list, chosen(list, upTo), upTo, keys, id -> renamed.derivation(id).isPresent());
   }
 
   private static ErasePlan plan(Catalog catalog, Erased subject, Clock clock) {

@@ -176,6 +176,14 @@ public final class ErasedList {
     if (isEmpty() || version.bucket().equals(BucketName.CATALOG) || exempts(version)) {
       return false;
     }
+    return (coversName(KeyScope.of(version.bucket(), version.key()), version.storedMillis())
+            && !marks.containsKey(ErasureHashes.moved(version.id())))
+        || coversData(version, keys);
+  }
+
+  /// Returns whether a version that [#covers] accepts is marked by more than its name: by its id,
+  /// its data or the job that produced it.
+  public boolean coversData(StoredVersion version, MasterKeys keys) {
     boolean isPart =
         version.bucket().equals(BucketName.UPLOADS) || version.key().value().contains(".parts/");
     return marks.containsKey(ErasureHashes.version(version.id()))
@@ -185,8 +193,6 @@ public final class ErasedList {
             .map(ErasureHashes::job)
             .filter(marks::containsKey)
             .isPresent()
-        || (coversName(KeyScope.of(version.bucket(), version.key()), version.storedMillis())
-            && !marks.containsKey(ErasureHashes.moved(version.id())))
         || (version.bucket().equals(BucketName.INPUTS)
             && has(ErasureHashes.localInput(ContentTag.of(version)), version.storedMillis()))
         || marks.containsKey(ErasureHashes.storage(version, keys))
