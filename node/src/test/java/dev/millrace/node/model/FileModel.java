@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -38,6 +39,12 @@ final class FileModel {
 
   /// The entry that was last added directly above an entry.
   private final Map<Entry, Entry> successors = new HashMap<>();
+
+  /// The copy that the last rename of a version created.
+  private final Map<Entry, Entry> renamedTo = new HashMap<>();
+
+  /// For each content, the last step that stored it under any name.
+  private final Map<Integer, Integer> lastStored = new HashMap<>();
 
   /// The entries of earlier steps are old enough to expire.
   private int firstYoungStep;
@@ -119,6 +126,9 @@ final class FileModel {
   }
 
   private void add(String name, Entry entry) {
+    if (entry instanceof Version version) {
+      lastStored.put(version.content, step);
+    }
     history(name).reversed().stream()
         .limit(name.startsWith(PLAIN) ? 0 : 1)
         .forEach(it -> successors.put(it, entry));
@@ -137,6 +147,7 @@ final class FileModel {
   void rename(String from, String to) {
     if (put(to, contents(from).getLast())) {
       leftByRenames.addAll(contents(from));
+      renamedTo.put(history(from).getLast(), history(to).getLast());
       add(from, new Marker(step, true, from));
     }
   }
@@ -235,6 +246,12 @@ final class FileModel {
         add(name, new Version(content, step, name));
       }
     });
+    // Restoring a file under its former name and removing its present name is a rename too.
+    before.forEach((name, content) -> {
+      if (!wanted.containsKey(name) && isStoredSince(content, step)) {
+        leftByRenames.addAll(contents(name));
+      }
+    });
   }
 
   /// Where an entry is, unless it is destroyed.
@@ -268,18 +285,25 @@ final class FileModel {
   }
 
   /// The contents that an erasure destroys. Those of the named files go, unless they were renamed
-  /// to a file that lives elsewhere. Any other content stays, unless it is from before a rename.
+  /// to a file that lives elsewhere. Any other content stays, unless it is from before a rename. A
+  /// deletion can look like a rename if the file's last content was stored again afterwards.
   ///
-  /// @param exists decides in these two cases, unless the content is that of a file which is not
-  ///   deleted
+  /// @param exists decides in these cases, unless the content is that of a renamed file which is
+  ///   not deleted
   Set<Integer> doomed(String path, IntPredicate exists) {
     Set<Integer> own = new HashSet<>();
     Set<Integer> doubtful = new HashSet<>(leftByRenames);
     for (String name : names(path)) {
+      List<Entry> history = history(name);
       boolean renamed = false;
-      for (Entry entry : history(name).reversed()) {
-        switch (entry) {
-          case Marker marker -> renamed = marker.renamed;
+      for (int i = history.size() - 1; i >= 0; i--) {
+        switch (history.get(i)) {
+          case Marker marker ->
+              renamed =
+                  marker.renamed
+                      || (i > 0
+                          && history.get(i - 1) instanceof Version deleted
+                          && isStoredSince(deleted.content, marker.step));
           case Version(int content, _, _) -> (renamed ? doubtful : own).add(content);
         }
       }
@@ -289,22 +313,33 @@ final class FileModel {
     return own;
   }
 
-  /// Whether a content is that of a live file, and is below the marker of a rename wherever the
-  /// path has it. An earlier version may have been a copy of any other file.
-  private boolean isKeptElsewhere(int content, String path) {
-    return live("").containsValue(content)
-        && names(path).stream().map(this::history).allMatch(it -> isOnlyRenamed(it, content));
+  private boolean isStoredSince(int content, int firstStep) {
+    return lastStored.getOrDefault(content, -1) >= firstStep;
   }
 
-  private static boolean isOnlyRenamed(List<Entry> history, int content) {
-    for (int i = 0; i < history.size(); i++) {
-      if (history.get(i) instanceof Version version
-          && version.content == content
-          && !(i + 1 < history.size() && history.get(i + 1) instanceof Marker it && it.renamed)) {
-        return false;
-      }
-    }
-    return true;
+  /// Whether a content is that of a live file, and was renamed away wherever the path has it. An
+  /// earlier version may have been a copy of any other file.
+  private boolean isKeptElsewhere(int content, String path) {
+    return live("").containsValue(content)
+        && names(path).stream()
+            .map(this::history)
+            .allMatch(history ->
+                history.stream()
+                    .filter(it -> it instanceof Version version && version.content == content)
+                    .allMatch(it -> isRenamedAway(it, history, path)));
+  }
+
+  /// Whether a version is still below the marker of its rename, and a chain of renames leads from
+  /// it to a current file outside the path.
+  private boolean isRenamedAway(Entry version, List<Entry> history, String path) {
+    return successors.get(version) instanceof Marker marker
+        && marker.renamed
+        && history.indexOf(marker) == history.indexOf(version) + 1
+        && Stream.iterate(renamedTo.get(version), Objects::nonNull, renamedTo::get)
+            .anyMatch(copy ->
+                nameOf(copy)
+                    .filter(name -> !covers(path, name) && history(name).getLast().equals(copy))
+                    .isPresent());
   }
 
   /// An older version does not take the place of a destroyed one.

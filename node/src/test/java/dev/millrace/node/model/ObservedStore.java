@@ -62,10 +62,7 @@ final class ObservedStore {
     BucketName results = driver.scope(StoreDriver.RESULTS).bucket();
     versions(StoreDriver.RESULTS).stream()
         .map(it -> content(Lab.get(node.node(), it.in(results))))
-        .forEach(content -> {
-          contents.add(content);
-          facts.add("a result has " + content);
-        });
+        .forEach(content -> facts.add("a result has " + content));
     derived();
     driver.links().forEach(this::visit);
     driver.rules().forEach(this::rule);
@@ -76,6 +73,7 @@ final class ObservedStore {
     return facts;
   }
 
+  /// Whether any version of a file has this content. Results don't count.
   boolean exists(int content) {
     return contents.contains(content);
   }
@@ -101,7 +99,6 @@ final class ObservedStore {
       String name = driver.path(version.key().value());
       if (name.contains("/job") || name.endsWith("/cleaned.csv")) {
         int content = content(Lab.get(node.node(), version.in(bucket)));
-        contents.add(content);
         facts.add(name + " is made of " + content);
       }
     }

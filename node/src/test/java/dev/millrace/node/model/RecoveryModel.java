@@ -97,7 +97,7 @@ final class RecoveryModel {
         || before.equals(Optional.of(version.content()))) {
       return after.equals(before);
     }
-    if (anyErasure && !files.has(version.content()) && after.equals(before)) {
+    if (anyErasure && isOnlyInBackup(version.content()) && after.equals(before)) {
       return true; // An erasure of a name also covers its versions that only a backup has.
     }
     boolean moved =
@@ -114,6 +114,15 @@ final class RecoveryModel {
         : (after.equals(before)
             && told.names(Consequence.KEPT).contains(name)
             && (step.differing() == OnDifference.SKIP || all.containsValue(version.content())));
+  }
+
+  /// Whether any of the backup's files with this content has since been destroyed in the store.
+  private boolean isOnlyInBackup(int content) {
+    return saved.values().stream()
+        .anyMatch(it ->
+            it instanceof Version version
+                && version.content() == content
+                && files.nameOf(it).isEmpty());
   }
 
   private boolean isRight(Rewind step, String name, Told told, Optional<Integer> after) {

@@ -308,13 +308,11 @@ final class StoreDriver implements AutoCloseable {
                         target.toString(), snapshot, scope(step.folder()).toString())
                     .url("/restore")));
     while (!answer.html().select("form[action] [name=seen]").isEmpty()) {
+      // A checkbox counts as ticked if it is sent at all, whatever its value.
       answer =
-          confirm(
-              read(answer),
-              "differing",
-              step.differing().name(),
-              "moved",
-              step.differing() == OnDifference.REPLACE ? "on" : "");
+          step.differing() == OnDifference.REPLACE
+              ? confirm(read(answer), "differing", step.differing().name(), "moved", "on")
+              : confirm(read(answer), "differing", step.differing().name());
     }
     BackupOperations.BackupTask task =
         api.call(BackupOperations.STATUS, Operation.NONE).task().orElseThrow();

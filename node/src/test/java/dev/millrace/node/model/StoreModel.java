@@ -8,6 +8,7 @@ import static dev.millrace.node.model.StoreStep.EVERYONE;
 import static dev.millrace.node.model.StoreStep.USERS;
 import static dev.millrace.node.model.StoreStep.VAULT;
 
+import dev.millrace.node.model.FileModel.Entry;
 import dev.millrace.node.model.StoreStep.AddRule;
 import dev.millrace.node.model.StoreStep.Analyse;
 import dev.millrace.node.model.StoreStep.Attack;
@@ -42,13 +43,15 @@ import java.util.TreeSet;
 import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /// What a store should be like after some [StoreStep]s. It is told in the same sentences as
 /// [ObservedStore#facts].
 final class StoreModel {
   /// The owner of a rule after its account was removed.
   private static final String NO_ONE = "";
+
+  /// What a result was computed from. A rule can process the same content more than once.
+  private record Origin(int content, Set<Entry> versions) {}
 
   private final FileModel files = new FileModel();
   private final List<Grant> grants = new ArrayList<>();
@@ -58,18 +61,18 @@ final class StoreModel {
   /// For each share that the console's delete has stopped, the files that let it work again.
   private final Map<Integer, Map<String, Integer>> suspended = new HashMap<>();
 
-  /// The contents for which a rule has made an output.
-  private final Set<Integer> results = new HashSet<>();
+  /// The outputs of rules, by content.
+  private final Map<Integer, Origin> results = new HashMap<>();
 
   private final RecoveryModel recovery = new RecoveryModel(files);
 
   /// By bucket.
   private final Map<String, Lifecycle> lifecycles = new HashMap<>();
 
-  /// The results of jobs and analyses, each with the content that it was made of.
-  private final Map<String, Integer> derived = new HashMap<>();
+  /// The results of jobs and analyses, by name.
+  private final Map<String, Origin> derived = new HashMap<>();
 
-  private final Map<String, Integer> savedDerived = new HashMap<>();
+  private final Map<String, Origin> savedDerived = new HashMap<>();
 
   FileModel files() {
     return files;
@@ -107,8 +110,10 @@ final class StoreModel {
   }
 
   /// @param exists as in [FileModel#doomed]
+  /// @param holds tests a fact in the node, for the results that an erasure may or may not find
   /// @param live the node's files, which the model adopts after [RecoveryModel] has checked them
-  void apply(StoreStep step, IntPredicate exists, Map<String, Integer> live) {
+  void apply(
+      StoreStep step, IntPredicate exists, Predicate<String> holds, Map<String, Integer> live) {
     files.nextStep();
     switch (step) {
       case Put it -> files.put(it.file(), it.content());
@@ -117,7 +122,7 @@ final class StoreModel {
       case Delete it -> delete(it);
       case Restore it -> restore(it.path());
       case EmptyTrash it -> files.emptyTrash(it.folder(), it.via() == Via.CONSOLE);
-      case Erase it -> erase(it.path(), exists);
+      case Erase it -> erase(it.path(), exists, holds);
       case Share it -> share(it);
       case Grant it -> grants.add(it);
       case AddRule it -> rules.add(it);
@@ -141,18 +146,24 @@ final class StoreModel {
       case RunJob it ->
           files
               .live(it.folder())
-              .forEach((name, content) ->
-                  derived.put(moved(name, it.folder(), "made/job" + it.id() + "/"), content));
-      case Analyse it ->
-          derived.put(
-              "made/analysis" + it.id() + "/cleaned.csv", files.contents(it.file()).getLast());
+              .keySet()
+              .forEach(name ->
+                  derived.put(moved(name, it.folder(), "made/job" + it.id() + "/"), origin(name)));
+      case Analyse it -> derived.put("made/analysis" + it.id() + "/cleaned.csv", origin(it.file()));
       case PutResultsBack it ->
-          savedDerived.forEach((name, content) ->
-              derived.put(moved(name, "made/", "back" + it.id() + "/"), content));
+          savedDerived.forEach(
+              (name, origin) -> derived.put(moved(name, "made/", "back" + it.id() + "/"), origin));
     }
     rules.stream()
         .filter(rule -> reads(rule.owner(), rule.folder()))
-        .forEach(rule -> results.addAll(files.live(rule.folder()).values()));
+        .flatMap(rule -> files.live(rule.folder()).keySet().stream())
+        .map(this::origin)
+        .forEach(it -> results.computeIfAbsent(it.content, _ -> it).versions.addAll(it.versions));
+  }
+
+  private Origin origin(String name) {
+    return new Origin(
+        files.contents(name).getLast(), new HashSet<>(Set.of(files.history(name).getLast())));
   }
 
   /// Nothing follows into a folder that has other files, because it would then be about these too.
@@ -211,17 +222,36 @@ final class StoreModel {
         .forEach(it -> suspended.remove(it.id(), files.live(it.path())));
   }
 
-  /// The model does not know the names of versions that are gone, so their results may go or stay.
-  private void erase(String path, IntPredicate exists) {
+  private void erase(String path, IntPredicate exists, Predicate<String> holds) {
     Set<Integer> doomed = files.doomed(path, exists);
-    Predicate<Integer> gone = it -> doomed.contains(it) || !(files.has(it) || exists.test(it));
-    Stream.of(results, derived.values(), savedDerived.values()).forEach(it -> it.removeIf(gone));
+    results.values().removeIf(it -> isErased(it, doomed, holds.test(resultFact(it))));
+    derived
+        .entrySet()
+        .removeIf(it ->
+            isErased(it.getValue(), doomed, holds.test(derivedFact(it.getKey(), it.getValue()))));
+    savedDerived.keySet().retainAll(derived.keySet());
     recovery.erase(doomed.stream().filter(files::has).collect(Collectors.toSet()));
     shares.removeIf(it -> {
       List<Integer> given = files.contents(it.path());
       return covers(path, it.path()) || (!given.isEmpty() && doomed.contains(given.getLast()));
     });
     files.destroy(doomed);
+  }
+
+  /// A result is erased with its content. If the version that it was computed from is gone, the
+  /// node may be unable to trace it, so it may go or stay. It must stay if its content does.
+  private boolean isErased(Origin origin, Set<Integer> doomed, boolean staysInNode) {
+    boolean traceable = origin.versions.stream().allMatch(it -> files.nameOf(it).isPresent());
+    return (doomed.contains(origin.content) || !files.has(origin.content))
+        && (traceable || !staysInNode);
+  }
+
+  private static String resultFact(Origin origin) {
+    return "a result has " + origin.content;
+  }
+
+  private static String derivedFact(String name, Origin origin) {
+    return name + " is made of " + origin.content;
   }
 
   private void share(Share share) {
@@ -284,8 +314,8 @@ final class StoreModel {
     }
     grants.forEach(it -> facts.add("access lists " + it.user() + " at " + it.folder()));
     rules.forEach(it -> facts.add("rule " + it.id() + " watches " + it.folder()));
-    results.forEach(it -> facts.add("a result has " + it));
-    derived.forEach((name, content) -> facts.add(name + " is made of " + content));
+    results.values().forEach(it -> facts.add(resultFact(it)));
+    derived.forEach((name, origin) -> facts.add(derivedFact(name, origin)));
     BUCKETS.forEach(it -> facts.add("the quota of " + it + " counts " + files.versionCount(it)));
     return facts;
   }

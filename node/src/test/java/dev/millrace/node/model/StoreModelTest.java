@@ -201,8 +201,45 @@ final class StoreModelTest {
             new PutResultsBack(6)));
   }
 
+  /// Files that were renamed or moved away before their old names were erased or restored.
+  static Stream<List<StoreStep>> formerNames() {
+    var put = new Put(API, "ward/bed2/b", 1);
+    var backup = new Backup();
+    return Stream.of(
+        List.of(
+            put,
+            new Rename(S3, "ward/bed2/b", "plain/inbox/a"),
+            new Rename(API, "plain/inbox/a", "ward/bed1/a"),
+            new Erase(CONSOLE, "ward/bed2/b")),
+        List.of(
+            put,
+            backup,
+            new Move(API, "ward/bed2/", "plain/inbox/", CANCEL),
+            new Attack("ward/bed2/b", 2),
+            new PutBack(CONSOLE, WARD, OnDifference.SKIP)),
+        List.of(
+            put,
+            backup,
+            new Rename(API, "ward/bed2/b", "ward/bed1/a"),
+            new Delete(API, "ward/bed1/a"),
+            new StoreStep.Restore("ward/bed2/b"),
+            new Move(API, "ward/bed2/", "ward/home/", CANCEL),
+            new PutBack(API, WARD, OnDifference.SKIP)),
+        List.of(
+            put,
+            backup,
+            new Move(API, "ward/bed2/", "ward/home/", CANCEL),
+            new Rewind(WARD, false),
+            new Erase(API, "ward/home/")),
+        List.of(
+            new Put(API, "plain/inbox/a", 1),
+            new RunJob(2, "plain/inbox/"),
+            new Rename(S3, "plain/inbox/a", "ward/bed1/a"),
+            new Erase(API, "ward/bed1/a")));
+  }
+
   @ParameterizedTest
-  @MethodSource({"stories", "recoveries"})
+  @MethodSource({"stories", "recoveries", "formerNames"})
   void aNodeAgreesWithTheModelInAStory(List<StoreStep> steps) {
     check(steps);
   }
@@ -252,7 +289,7 @@ final class StoreModelTest {
         var store = new ObservedStore(node, driver, step.toString().contains(S3.name()));
         var plan = new PlanCheck(told, before, store);
         List<String> breaches = model.recovery().breaches(step, told, store.live()).toList();
-        model.apply(step, store::exists, store.live());
+        model.apply(step, store::exists, store.facts()::contains, store.live());
         String difference =
             Stream.of(
                     breaches.stream(),

@@ -114,7 +114,7 @@ sealed interface StoreStep {
       StoreStep step =
           recoveries && id > 3 && random.nextBoolean() ? ofRecovery(id, random) : any(id, random);
       if (model.accepts(step)) {
-        model.apply(step, _ -> true, model.files().live(""));
+        model.apply(step, _ -> true, _ -> true, model.files().live(""));
         steps.add(step);
       }
     }
