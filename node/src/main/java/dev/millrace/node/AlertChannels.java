@@ -29,6 +29,8 @@ final class AlertChannels {
   private volatile List<AlertChannel> lastKnown;
   private volatile boolean settingsCopied;
 
+  /// Creates the channels of one master.
+  ///
   /// @param configured the channels in this node's settings
   AlertChannels(StoredAlertSettings stored, NodeId node, List<AlertChannel> configured) {
     this.stored = stored;
@@ -115,6 +117,8 @@ final class AlertChannels {
     return channels.stream().filter(type::isInstance).map(type::cast).findFirst();
   }
 
+  /// Builds a channel for each destination.
+  ///
   /// @throws MillraceException INVALID_ARGUMENT if the format or the email address is invalid
   private static List<AlertChannel> channels(AlertDestinations destinations) {
     WebhookFormat format =

@@ -92,8 +92,10 @@ final class ApiListener implements AutoCloseable, NetworkSwitch.Servers {
     }
   }
 
-  /// @param notReadyReason supplies the reason why the node currently can't serve requests, or
-  ///   empty if it can
+  /// Starts the API and the S3 endpoint, and publishes their addresses in the home.
+  ///
+  /// @param notReady supplies the reason why the node currently can't serve requests, or empty if
+  ///   it can
   ApiListener(
       Home home,
       Binding binding,

@@ -41,9 +41,9 @@ import org.slf4j.LoggerFactory;
 final class BalancerRole implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(BalancerRole.class);
 
-  /// How long to wait for the response to a lease request. A late response doesn't renew the lease,
-  /// but a timeout drops the connection, and on a busy machine the next handshake takes longer than
-  /// the lease lasts.
+  /// How long to wait for the response to a lease request. The wait is generous, even though a late
+  /// response doesn't renew the lease. A timeout would drop the connection, and on a busy machine
+  /// reconnecting takes longer than the lease lasts.
   private static final Duration LEASE_REQUEST_TIMEOUT = Duration.ofSeconds(3);
 
   /// The pause before jobs that could not continue are tried again.

@@ -32,9 +32,9 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
-/// Turns a home (a node's data directory) into a cluster member, either by founding a new cluster
-/// or by joining an existing one. Each step is idempotent, so running the same command again
-/// continues after a crash at any point.
+/// Turns a home (a node's data directory) into a cluster member, either by creating (*founding*) a
+/// new cluster or by joining an existing one. Each step is idempotent, so running the same command
+/// again continues after a crash at any point.
 final class ClusterBootstrap {
   private static final Set<Role> FIRST_NODE_ROLES = Set.of(Role.MASTER, Role.STORAGE, Role.GATEWAY);
 

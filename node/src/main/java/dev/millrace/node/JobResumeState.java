@@ -87,9 +87,8 @@ record JobResumeState(Map<String, String> jars, Map<JobId, Entry> jobs) {
     return new JobResumeState(jars, more);
   }
 
-  /// Returns the ledger to save at a clean shutdown.
-  ///
-  /// @param unfinishedJobs the unfinished jobs
+  /// Returns the state to save at a clean shutdown, which has an entry for each of the unfinished
+  /// jobs.
   JobResumeState afterNormalStop(Collection<JobId> unfinishedJobs) {
     Map<JobId, Entry> resting = new TreeMap<>();
     for (JobId job : unfinishedJobs) {

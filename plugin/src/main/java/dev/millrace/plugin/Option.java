@@ -63,8 +63,8 @@ public record Option(
     WORD
   }
 
-  /// @throws IllegalArgumentException when a name or a text is invalid, or when a word with a
-  ///   default is not a [Value.Choice]
+  /// @throws IllegalArgumentException if a name or a text is invalid, or if a positional argument
+  ///   has a default but is not a [Value.Choice]
   public Option {
     require(NAME.matcher(name).matches(), "name", name);
     require(LETTER.matcher(letter).matches(), "letter", letter);
@@ -140,7 +140,7 @@ public record Option(
   }
 
   /// The ways to type the option, the shortest first: `-l`, `--lines`. The list is empty for a
-  /// word.
+  /// positional argument.
   public List<String> typed() {
     if (use == Use.WORD) {
       return List.of();

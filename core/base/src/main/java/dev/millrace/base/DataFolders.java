@@ -108,7 +108,8 @@ public final class DataFolders {
         return path;
       }
       Path named = real(parent).resolve(path.getFileName()).normalize();
-      // After a missing folder, `..` may lead back to a link that exists.
+      // Resolve the result again. In a path such as `missing/../link`, the normalized form may
+      // exist and contain a link.
       return named.equals(path) || !Files.exists(named) ? named : real(named);
     }
   }

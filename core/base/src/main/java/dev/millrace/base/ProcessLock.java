@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// An exclusive file lock across all processes. The kernel releases it when the process exits for
 /// any reason.
 public final class ProcessLock implements Closeable {
-  /// The interval at which `goOn` is polled.
+  /// The interval at which `keepWaiting` is polled.
   private static final long TICK_MILLIS = 20;
 
   /// The files that this process has locked or waits for. Closing any descriptor of such a file

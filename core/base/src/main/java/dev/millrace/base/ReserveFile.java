@@ -40,8 +40,8 @@ public final class ReserveFile {
     }
   }
 
-  /// Grows the file towards its wanted size, by at most `maxBytes`. It grows by less if the disk
-  /// runs out of space.
+  /// Grows the file towards its wanted size, by at most `maxBytes`. If the disk runs out of space,
+  /// this fails with an `IOException`, and the file keeps the bytes that were already written.
   public synchronized void grow(long maxBytes) throws IOException {
     if (maxBytes <= 0) {
       return;

@@ -13,7 +13,7 @@ public record Slots(int processors, long heapBytes) {
 
   private static final long MIN_HEAP_BYTES = 56 * ByteUnits.MIB;
 
-  /// The `-Xmx` that leaves [#MIN_HEAP_BYTES] for objects.
+  /// The `-Xmx` per slot, in MiB, that leaves [#MIN_HEAP_BYTES] for objects.
   private static final int MIN_LIMIT_MIB = 64;
 
   /// The heap is always assumed to fit this many slots, because even the smallest heap that the

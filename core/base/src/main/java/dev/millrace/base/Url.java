@@ -21,6 +21,9 @@ public record Url(String scheme, String host, int port, String rest) {
   private static final Map<String, Integer> DEFAULT_PORTS =
       Map.of("http", 80, "https", 443, "ldap", 389, "ldaps", 636);
   private static final int LAST_PORT = 65_535;
+
+  /// The groups are the scheme, an IPv6 address without its brackets, any other host, the port, and
+  /// the rest.
   private static final Pattern FORM =
       Pattern.compile(
           "([A-Za-z]+)://(?:\\[([^\\]]*:[^\\]]*)]|(\\w[\\w.-]{0,253}))(?::(\\d{1,5})?)?([/?#].*)?");

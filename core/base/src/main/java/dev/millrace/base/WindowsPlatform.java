@@ -128,8 +128,9 @@ final class WindowsPlatform implements Platform {
   @Override
   public void syncFolder(Path folder) {}
 
-  /// `java.exe` converts its arguments to the ANSI code page, which loses characters. It also
-  /// expands wildcards in all of them, including patterns that are meant for the server.
+  /// Returns the arguments as Windows passed them to the process. Those that `main` receives are
+  /// unreliable: `java.exe` converts them to the ANSI code page, which loses characters, and
+  /// expands wildcards in them, including patterns that are meant for the server.
   @Override
   public String[] originalArguments(Class<?> main, String[] received) {
     try (Arena arena = Arena.ofConfined()) {

@@ -42,9 +42,10 @@ public record LifecycleRule(
   public record Expiration(
       Optional<Long> days, Optional<Long> dateMillis, Optional<Boolean> markers) {}
 
-  /// Says when a replaced version is removed.
+  /// Says when a noncurrent (replaced) version is removed.
   ///
-  /// @param keep the number of newest versions that stay
+  /// @param days the number of days after the version was replaced
+  /// @param keep the number of newest noncurrent versions that are kept regardless of their age
   public record Noncurrent(long days, Optional<Long> keep) {}
 
   /// Whether the rule applies to a version with this key and size. Tags must be checked separately.

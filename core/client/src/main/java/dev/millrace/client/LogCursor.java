@@ -40,6 +40,10 @@ final class LogCursor {
     return position;
   }
 
+  /// Delivers the lines in a range of the log that haven't been delivered yet. A line also ends
+  /// where the task moved on to its next input. An empty line is delivered only if it is a real
+  /// blank line, rather than the second half of `\r\n`, or if it has skipped output to report.
+  ///
   /// @param isLastRange whether no further range will follow
   void read(TaskLog log, boolean isLastRange, Consumer<LogLine> sink) {
     byte[] bytes = log.bytes().toArray();

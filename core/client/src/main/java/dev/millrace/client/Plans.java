@@ -25,8 +25,8 @@ import java.util.Set;
 /// write plan is known only to the gateway that created it, and using it on another gateway fails
 /// with UNAVAILABLE.
 public interface Plans {
-  /// Permission to use one storage node. It is valid for five minutes, or five seconds in a
-  /// [LinkPlan].
+  /// A short-lived authorization to use one storage node. It is valid for five minutes, or five
+  /// seconds in a [LinkPlan].
   ///
   /// @param silent whether the leader is currently not hearing from the node
   /// @param proof the key that authenticates requests made with the token
@@ -71,12 +71,13 @@ public interface Plans {
   /// Begins a put.
   WritePlan write(PutRequest request);
 
-  /// Chooses where to store a chunk. The caller must store it on all members, or call [#failed].
+  /// Chooses where to store a chunk. The caller must store it on every node in the result, or call
+  /// [#failed].
   Placed place(Id128 plan, ChunkPosition position, Set<NodeId> avoid);
 
   /// Abandons a chunk's placement.
   ///
-  /// @param reasons the error from each member that didn't accept the chunk
+  /// @param reasons the error from each storage node that didn't accept the chunk
   void failed(Id128 plan, ChunkId chunk, Map<NodeId, ErrorCode> reasons);
 
   /// Commits a version that consists of all chunks whose placements were not abandoned, and ends

@@ -18,6 +18,8 @@ public final class ReedSolomon {
   private final CodingMatrix generator;
   private final Coding encoding;
 
+  /// Creates a code with k data shards and m parity shards.
+  ///
   /// @param data k, from 1 to 16
   /// @param parity m, from 1 to 4
   public ReedSolomon(int data, int parity) {

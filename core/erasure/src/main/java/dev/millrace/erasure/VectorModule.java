@@ -12,7 +12,8 @@ final class VectorModule {
 
   private VectorModule() {}
 
-  /// The Vector API is far slower than the scalar code unless the optimizing compiler runs.
+  /// Whether the JVM runs its optimizing compiler, without which the Vector API is far slower than
+  /// the scalar code.
   private static boolean hasOptimizingCompiler() {
     return !System.getProperty("java.vm.info", "").contains("emulated-client");
   }

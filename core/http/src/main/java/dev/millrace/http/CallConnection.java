@@ -50,7 +50,7 @@ final class CallConnection extends AbstractConnection {
   }
 
   @Override
-  public void onFillable() {} // Unused: `filled` waits with its own callback.
+  public void onFillable() {} // Unused: `awaitInput` waits with its own callback.
 
   private void serve() {
     try {

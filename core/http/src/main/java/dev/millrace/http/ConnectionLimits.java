@@ -78,8 +78,10 @@ final class ConnectionLimits implements HttpConfiguration.Customizer {
             it.getValue() <= Math.max(1, limits.connections() / FAIR_SHARE_DIVISOR)
                 || proxies.contains(it.getKey()));
     EndPoint victim = null;
-    // `counts` now holds only the addresses that exceed their share. While there are any, starting
-    // at 0 protects the other addresses' connections until the port is full.
+    // `counts` now holds only the addresses that exceed their share, so every other address has a
+    // count of 0. A victim's count must be higher than this starting value. Starting at 0 therefore
+    // spares the other addresses. Starting at -1 allows them too, which is done if no address
+    // exceeds its share or the port is full.
     int victimAddressCount = counts.isEmpty() || addresses.size() >= limits.connections() ? -1 : 0;
     for (EndPoint waiting : deadlineNanos.keySet()) {
       int count = counts.getOrDefault(addresses.get(waiting), 0);

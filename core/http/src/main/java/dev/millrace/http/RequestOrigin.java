@@ -43,8 +43,8 @@ record RequestOrigin(String address, boolean secure, boolean confidential) {
         peer.getHostAddress(), secure, secure || (peer.isLoopbackAddress() && !forwarded));
   }
 
-  /// Splits a header into its entries, without regard to quotes. Otherwise a client's open quote
-  /// would swallow the proxy's entry.
+  /// Splits a header into its comma-separated entries, ignoring quotes. If quotes were honoured, a
+  /// client could send an unclosed quote that swallows the entry appended by the proxy.
   private static List<String> entries(HttpFields headers, String name) {
     return headers.getValuesList(name).stream()
         .flatMap(value -> Arrays.stream(value.split(",", -1)))

@@ -156,6 +156,8 @@ final class RequestRunner extends Handler.Abstract {
     Thread.yield();
   }
 
+  /// Runs the handler, and turns a failure into an error response.
+  ///
   /// @return the reason why the connection must be aborted, or null on success
   private @Nullable Throwable run(JettyExchange exchange) {
     try {

@@ -24,6 +24,8 @@ public final class DeltaNames {
   private static final Pattern LOG_FILE =
       Pattern.compile("(?s)(.*/|)" + LOG + "(?:\\d{20}|_sidecars/)[^/]*\\.(?:json|parquet)");
 
+  /// Matches a folder whose parent isn't part of the path: the empty path, `/`, `~/`, or one that
+  /// ends with `./` or `../`.
   private static final Pattern TOP_FOLDER = Pattern.compile("(?s)|~/|(?:.*/)?\\.{0,2}/");
 
   private DeltaNames() {}

@@ -18,6 +18,8 @@ import java.util.regex.Pattern;
 /// @param wholeHistory whether the files are all commits since the table was created, so that they
 ///   mention every data file that it ever had
 public record DeltaSegment<T>(long version, List<T> files, boolean wholeHistory) {
+  /// Matches the file name of a commit, such as `00000000000000000007.json`, or of a checkpoint,
+  /// which may be one of several numbered parts or have a UUID.
   private static final Pattern NAME =
       Pattern.compile(
           "00(?<version>\\d{18})\\.(?:(?<commit>json)|checkpoint(?:\\.\\d{10}\\.(?<parts>\\d{10})|\\.[-\\p{XDigit}]{36})?\\.(?:parquet|json))");

@@ -9,8 +9,8 @@ import java.util.regex.Pattern;
 /// The source of an imported version or delete marker. Copies of the version don't inherit it.
 ///
 /// @param source the URL of the source bucket
-/// @param versionId the version id at the source: `null` for a null version, or empty if the source
-///   is unversioned
+/// @param versionId the version id at the source: the text `null` for an S3 null version, or empty
+///   if the source is unversioned
 /// @param importedMillis when the version was committed in this store
 /// @param amended whether its tags, lock or ACL have been changed since the import
 public record ImportOrigin(String source, String versionId, long importedMillis, boolean amended) {

@@ -27,8 +27,8 @@ public record InputGroup(String label, List<ObjectRef> versions) {
     return groups;
   }
 
-  /// Whether both have the same label and versions. A version keeps its id when its folder is
-  /// moved.
+  /// Whether both groups have the same label and versions. Versions are compared by id where they
+  /// have one, because the id survives a move.
   public boolean isSame(InputGroup other) {
     return label.equals(other.label) && ids().equals(other.ids());
   }

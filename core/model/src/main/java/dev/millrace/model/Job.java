@@ -72,8 +72,8 @@ public record Job(
         Optional.empty());
   }
 
-  /// Whether the job ended so recently that its commands may still be handling SIGTERM, and may not
-  /// have stored their logs yet.
+  /// Whether the job failed or was cancelled so recently that its commands may still be handling
+  /// SIGTERM, and may not have stored their logs yet.
   public boolean mayHaveStoppingRuns(long nowMillis) {
     return (state == JobState.CANCELLED || state == JobState.FAILED)
         && spec.program().startsProcesses()

@@ -22,8 +22,9 @@ import java.util.Optional;
 ///   consists of files, this is their total size once they are published
 /// @param spread how the job is distributed over the nodes. Absent on a single machine, except
 ///   while the job waits for memory or cores
-/// @param notes remarks for the user about the command's executions, available once the job has
-///   ended. In the response to a job request, they say which outputs were already up to date
+/// @param notes remarks for the user. Once the job has ended, they describe how its commands ran.
+///   The progress that is returned when a job is submitted has notes too, which say which outputs
+///   were already up to date
 @SuppressWarnings("InlineMeSuggester") // the deprecated constructors stay for good
 public record JobProgress(
     JobInfo job,
@@ -109,6 +110,8 @@ public record JobProgress(
         Optional.empty());
   }
 
+  /// Returns the job with only the paths of its `--with` files. Its inputs and labels stay empty,
+  /// as in every `JobInfo`.
   private static JobInfo withoutVersions(JobInfo job) {
     JobSpec spec = job.spec();
     ProgramSettings settings = spec.program().settings();

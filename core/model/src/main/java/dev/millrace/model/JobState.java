@@ -1,7 +1,7 @@
 package dev.millrace.model;
 
-/// The life of a job: ACCEPTED → RUNNING → one of the ended states; from ACCEPTED also directly to
-/// FAILED or CANCELLED.
+/// The state of a job. It goes from ACCEPTED to RUNNING, and then to one of the three ended states.
+/// An ACCEPTED job can also become FAILED or CANCELLED directly.
 public enum JobState {
   ACCEPTED,
   RUNNING,

@@ -29,7 +29,10 @@ public final class KeyPattern {
   private final String text;
   private final List<Part> parts;
 
-  /// @throws MillraceException INVALID_ARGUMENT when it is longer than a key or not valid Unicode
+  /// Parses a pattern.
+  ///
+  /// @throws MillraceException INVALID_ARGUMENT if the text is longer than a key can be, or is not
+  ///   valid Unicode
   public KeyPattern(String text) {
     if (!StandardCharsets.UTF_8.newEncoder().canEncode(text)) {
       throw invalid(text, "not valid Unicode: correct it");
@@ -101,7 +104,7 @@ public final class KeyPattern {
   public boolean matches(String candidate) {
     int[] characters = candidate.codePoints().toArray();
     int length = characters.length;
-    // Dynamic programming, from the last part of the pattern to the first. `laterPartsMatch`[j] is
+    // Dynamic programming, from the last part of the pattern to the first. `laterPartsMatch[j]` is
     // true if the parts after the current one match the candidate from position j on.
     boolean[] laterPartsMatch = new boolean[length + 1];
     laterPartsMatch[length] = true;

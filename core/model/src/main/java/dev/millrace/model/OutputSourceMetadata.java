@@ -6,9 +6,9 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Metadata that identifies the input from which an output file came, in a job that processes each
-/// input separately (`--each`). Because the mark is stored in the file's metadata, it survives a
-/// copy or a rename. See decision 51.
+/// A metadata entry (called the *mark*) that identifies the input from which an output file came,
+/// in a job that processes each input separately (`--each`). Because it is stored in the file's
+/// metadata, it survives a copy or a rename. See decision 51.
 ///
 /// @param input the index of the main input among the inputs of the job that computed the file
 /// @param files how many files that input produced

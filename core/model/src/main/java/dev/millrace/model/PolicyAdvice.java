@@ -35,7 +35,8 @@ public final class PolicyAdvice {
 
   /// Returns the space-saving policy for this many machines. With four or more machines, it
   /// survives the loss of two, as three copies do. With seven or more, it also leaves one machine
-  /// spare as a repair target.
+  /// spare as a repair target. For example, 4 machines get `erasure(2,2)`, 6 or 7 get
+  /// `erasure(4,2)`, and 11 or more get `erasure(8,2)`.
   public static StoragePolicy spaceEfficient(int machines) {
     if (machines < MACHINES_FOR_TWO_PARITIES) {
       return machines == 3 ? new StoragePolicy.Erasure(2, 1) : StoragePolicy.AUTO;

@@ -73,11 +73,13 @@ public record Provenance(
         List.of());
   }
 
+  /// Returns a copy without `tookFrom`, for a job that takes no outputs from an earlier job.
   public Provenance withNothingTaken() {
     return new Provenance(
         program, result, reusedFrom, Optional.empty(), nodes, notLimited, volunteers, notes);
   }
 
+  /// Returns a copy that records the earlier job from which this job takes some of its outputs.
   public Provenance withTaken(JobId from) {
     return new Provenance(
         program, result, reusedFrom, Optional.of(from), nodes, notLimited, volunteers, notes);

@@ -1,5 +1,8 @@
 package dev.millrace.model;
 
-/// The estimated time until a job ends, in milliseconds. The lower and upper bounds assume that the
-/// remaining work runs as fast as the faster half or the slower half of the finished work.
+/// The estimated time until a job ends, in milliseconds.
+///
+/// @param leastMillis the estimate if the remaining work runs at the speed of the faster half of
+///   the finished work
+/// @param mostMillis the estimate at the speed of the slower half
 public record Remaining(long millis, long leastMillis, long mostMillis) {}

@@ -6,6 +6,8 @@ import java.util.stream.Stream;
 /// Recognises the temporary names that editors, browsers and copy tools use for files that they are
 /// still writing.
 public final class TemporaryNames {
+  /// Matches names such as `.hidden`, `~$report.docx`, `#notes#`, `notes~` and `data.csv.part`, and
+  /// a few fixed names that operating systems and tools create.
   private static final Pattern NAME =
       Pattern.compile(
           "(?is)(?:\\.|~\\$).*|#.*#|.*(?:~|\\.(?:tmp|temp|part|partial|filepart|crdownload|download|swp|_COPYING_))"

@@ -21,6 +21,8 @@ public record VolunteerLimits(
   private static final double MAX_CORES = 4096;
   private static final Pattern HOURS = Pattern.compile("([01]?[0-9]|2[0-3])-([01]?[0-9]|2[0-4])");
 
+  /// Validates the limits.
+  ///
   /// @throws MillraceException INVALID_ARGUMENT
   public VolunteerLimits {
     if (!(cores >= MIN_CORES && cores <= MAX_CORES)) {

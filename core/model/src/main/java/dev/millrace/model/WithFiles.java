@@ -59,7 +59,7 @@ public record WithFiles(BucketName bucket, String path, List<ObjectRef> versions
     return count > MAX_LISTED;
   }
 
-  /// Whether a version is among the program's [ProgramSettings#withVersions].
+  /// Whether a version is among the `--with` files of a program ([ProgramSettings#withVersions]).
   public static boolean include(Program program, ObjectRef version) {
     // Try a binary search first, because this is called for each file that a command opens, and the
     // versions are usually sorted.

@@ -2,7 +2,8 @@ package dev.millrace.net;
 
 import dev.millrace.base.Clock;
 
-/// Records when a call last moved bytes, or heard that the other end did. Thread-safe.
+/// Records when a call to another node last made progress: it transferred bytes, or learned that
+/// the other end did. Thread-safe.
 public final class CallProgress {
   private final long startNanos = Clock.system().nanoTime();
   private volatile long lastNanos = startNanos;

@@ -13,7 +13,8 @@ final class CommandNumbers {
   @GuardedBy("this")
   private long lastAssigned;
 
-  /// The lowest number still awaiting a response. It exceeds `last` if all commands have completed.
+  /// The lowest number still awaiting a response. It exceeds `lastAssigned` if all commands have
+  /// completed.
   @GuardedBy("this")
   private long lowestPending = 1;
 

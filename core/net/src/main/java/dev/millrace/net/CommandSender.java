@@ -52,11 +52,10 @@ public final class CommandSender {
     try {
       return executeInSession(command);
     } finally {
-      // A request may reuse a read barrier (its check that the catalog replica is up to date) for
-      // several queries. Other threads may learn of this change through a cache, a lock or a
-      // result, so all their barriers must expire. An upload expires only the caller's barrier:
-      // only its own client is told, and a busy gateway commits too many uploads to expire all
-      // barriers each time.
+      // Expire cached read barriers (see `ReadScope`), so that later queries see this change. Other
+      // threads may learn of the change through a cache, a lock or a result, so their barriers must
+      // expire too. An upload is the exception: only its own client learns of it, and a busy
+      // gateway commits too many uploads to expire all barriers each time.
       if (isUpload(command)) {
         ReadScope.expire();
       } else {

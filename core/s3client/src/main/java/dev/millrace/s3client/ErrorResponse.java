@@ -49,7 +49,9 @@ public record ErrorResponse(
     return code.equals("InvalidObjectState");
   }
 
-  /// Whether the error only means that a bucket setting, or a version's lock, isn't set.
+  /// Whether the error only means that a bucket setting, or a version's lock, isn't set. Examples
+  /// are `NoSuchTagSet` and `ObjectLockConfigurationNotFoundError`, but not a missing bucket, key
+  /// or version.
   public boolean meansNotConfigured() {
     return code.matches("NoSuch(?!(Bucket|Key|Version)$).+|.+NotFound(Error)?");
   }

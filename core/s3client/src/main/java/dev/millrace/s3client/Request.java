@@ -21,7 +21,9 @@ public record Request(
     return new Request(method, path, query, Map.of(), Optional.empty());
   }
 
-  /// Creates a request for one version, with the additional query parameters in `more`.
+  /// Creates a request for one version of an object.
+  ///
+  /// @param more additional query parameters
   public static Request of(
       String method, String bucket, ListedVersion version, Map<String, String> more) {
     Map<String, String> query = new HashMap<>(more);

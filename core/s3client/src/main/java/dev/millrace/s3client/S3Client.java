@@ -94,7 +94,8 @@ public final class S3Client {
   private final AtomicInteger exhaustedRequests = new AtomicInteger();
   private volatile boolean responded;
 
-  /// Where requests go: the server, or its IP address.
+  /// Where requests go: the server's URL, or its IP address once the server has rejected its host
+  /// name.
   private volatile Url endpoint;
 
   /// Creates a client without connecting.

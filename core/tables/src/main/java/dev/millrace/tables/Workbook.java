@@ -42,7 +42,9 @@ final class Workbook implements Rows.Opener {
   /// A time value below this is treated as a duration, unless its format shows only a date.
   private static final int LONGEST_DURATION_DAYS = 1000;
 
-  /// Matches the literal parts of a cell format, which say nothing about the number's meaning.
+  /// Matches the parts of a cell format that say nothing about the number's meaning: quoted text,
+  /// bracketed codes such as `[Red]` (but not elapsed times such as `[h]`), and escaped or padding
+  /// characters.
   private static final Pattern LITERALS =
       Pattern.compile("\"[^\"]*\"|\\[(?![hms]+])[^]]*]|[\\\\_].");
 
@@ -131,9 +133,10 @@ final class Workbook implements Rows.Opener {
     }
   }
 
-  /// Returns a cell's value, or its formula if that was never computed. In place of a result,
-  /// openpyxl saves an empty value and XlsxWriter saves 0. In a workbook that was computed, both
-  /// are real results.
+  /// Returns a cell's value, or its formula if that was never computed. Programs that don't compute
+  /// formulas save a placeholder: openpyxl an empty value, and XlsxWriter 0. These count as
+  /// placeholders only if the workbook asks to be recalculated, because otherwise they are real
+  /// results.
   private String valueOrFormula(Cell cell) {
     if (cell.getFormula() == null) {
       return text(cell);
@@ -194,6 +197,8 @@ final class Workbook implements Rows.Opener {
     return candidates.getFirst();
   }
 
+  /// Returns a cell as text. A number's cell format decides whether it is written as a percentage,
+  /// a duration or time of day, a date, or a plain number.
   static String text(Cell cell) {
     if (!(cell.getValue() instanceof BigDecimal number)) {
       return Rows.trim(cell.getText());

@@ -5,8 +5,8 @@ import dev.millrace.base.Check;
 import dev.millrace.base.Limits;
 import dev.millrace.model.ChunkId;
 
-/// An encrypted ("sealed") chunk of a file that is being written to a volume. `buffer` is not
-/// copied, so the caller must not change it until the call that takes this chunk has returned.
+/// An encrypted chunk of a file that is being written to a volume. `buffer` is not copied, so the
+/// caller must not change it until the call that takes this chunk has returned.
 ///
 /// @param plainBytes the plaintext size, from 1 byte to 8 MiB
 /// @param recovery the header for `catalog rebuild`, encrypted with the master key

@@ -28,6 +28,7 @@ public final class CommandLine {
   /// When this variable is set to anything, failures are printed with their stack traces.
   private static final String DEBUG_VARIABLE = "MILLRACE_DEBUG";
 
+  /// The commands that are refused by a client that can't run a node.
   private static final Set<String> NODE_COMMANDS =
       Set.of("up", "down", "setup", "local", "monitor", "catalog", "mount", "workflow");
 

@@ -26,6 +26,8 @@ public final class HostNames {
   private final Set<InetAddress> addresses = ConcurrentHashMap.newKeySet();
   private final boolean listensBeyondLoopback;
 
+  /// Collects the accepted names.
+  ///
   /// @param bind the address or host name that the gateway listens on
   /// @param hosts the host names that other nodes and command-line clients use for this gateway
   public HostNames(String bind, List<String> hosts, Site site) {
@@ -43,6 +45,8 @@ public final class HostNames {
     }
   }
 
+  /// Whether clients may use this name or address to reach the gateway.
+  ///
   /// @param host the host from a `Host` header, in lowercase
   boolean contains(String host) {
     if (names.contains(host)) {

@@ -67,7 +67,7 @@ record JobLogRoutes(Jobs jobs, Files files) {
     out.flush();
   }
 
-  /// Returns false if the caller has disconnected.
+  /// Sends an empty line to keep the connection open. Returns false if the caller has disconnected.
   private static boolean keepAlive(OutputStream out) {
     try {
       out.write('\n');

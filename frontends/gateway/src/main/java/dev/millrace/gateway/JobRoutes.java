@@ -127,6 +127,8 @@ final class JobRoutes {
   private final LargeRequests largeRequests;
   private final BiFunction<Exchange, String, Jobs> jobsForIdempotencyKey;
 
+  /// Creates the route group for one caller.
+  ///
   /// @param requestParser parses the JSON of a job request
   /// @param jobsForIdempotencyKey returns the caller's job interface for an idempotency key
   JobRoutes(

@@ -29,6 +29,8 @@ public final class PeerApi implements HttpHandler {
   private volatile @Nullable HttpHandler leaderRoutes;
   private volatile Supplier<Optional<HttpHandler>> balancerRoutes = Optional::empty;
 
+  /// Creates an API that serves only this node's own routes at first.
+  ///
   /// @param localAdmin administers only this node
   public PeerApi(Admin localAdmin) {
     this.localAdmin = localAdmin;

@@ -26,8 +26,8 @@ final class UploadMetadata {
 
   /// Returns the resumable upload that the header describes. Unknown names are ignored.
   ///
-  /// @param cutoff a catalog position from a console preview. If present, the upload doesn't
-  ///   replace a file that was stored after that position
+  /// @param cutoff the position in the catalog's commit order at which the console previewed the
+  ///   upload. If present, the upload doesn't replace a file that was stored after that position
   static NewUpload read(String header, long lengthBytes, Optional<Long> cutoff) {
     Map<String, String> values = pairs(header);
     return new NewUpload(

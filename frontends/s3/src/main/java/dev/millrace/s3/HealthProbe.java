@@ -16,8 +16,8 @@ public enum HealthProbe {
   /// The store would keep working without this node.
   MAINTENANCE;
 
-  /// Returns the probe that a request asks for. A signed request refers to an object in the bucket
-  /// `minio` instead.
+  /// Returns the probe that a request asks for. A signed request is never a probe: it is for an
+  /// object in a bucket named `minio`.
   static Optional<HealthProbe> of(S3Request request) {
     if (!request.bucket().equals("minio")
         || !request.reads()

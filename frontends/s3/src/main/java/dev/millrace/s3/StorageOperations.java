@@ -17,7 +17,9 @@ import dev.millrace.s3.objects.Tags;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// The part of [S3Operations] for buckets, objects, multipart uploads, tags and locks.
+/// The part of [S3Operations] for buckets, objects, multipart uploads, tags and locks. Each entry
+/// gives the operation's name, its route, the S3 action that authorizes it, its handler, and the
+/// extra headers that it accepts.
 final class StorageOperations {
   /// This header and the next two select server-side encryption. On UploadPart and
   /// CompleteMultipartUpload, they only repeat the upload's settings. GetObject and HeadObject list

@@ -74,7 +74,7 @@ public final class CountInstruction implements Instruction {
       ByteBuffer state = ByteBuffer.allocate(input.segments().size() * SEGMENT_BYTES);
       for (Segment segment : input.segments()) {
         if (segment.lengthBytes() == 0) {
-          continue; // an empty segment is not in the state
+          continue; // Empty segments get no record in the task's state.
         }
         scanner.reset();
         if (table.lines() || table.words()) {

@@ -39,7 +39,7 @@ record Crc32cCall() implements SummaryCall {
     ByteBuffer state = ByteBuffer.allocate(input.segments().size() * SEGMENT_BYTES);
     for (Segment segment : input.segments()) {
       if (segment.lengthBytes() == 0) {
-        continue; // an empty segment is not in the state
+        continue; // Empty segments get no record in the task's state.
       }
       crc.reset();
       long position = 0;

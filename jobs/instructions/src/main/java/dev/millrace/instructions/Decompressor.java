@@ -15,7 +15,8 @@ final class Decompressor implements Unpacker.Reader {
   private static final long SKIPPABLE_MAGIC = 0x184D2A50L;
   private static final long SKIPPABLE_MASK = 0xFFFFFFF0L;
 
-  /// The first bytes of frames from zstd 0.1, and from 0.2 to 0.7, which had other formats.
+  /// The magic number of zstd 0.1, whose frames have an obsolete format. So do those of zstd 0.2 to
+  /// 0.7, whose magic numbers run from `LEGACY_MAGIC` up to just below `ZSTD_MAGIC`.
   private static final long OLDEST_MAGIC = 0x1EB52FFDL;
 
   private static final long LEGACY_MAGIC = 0xFD2FB522L;

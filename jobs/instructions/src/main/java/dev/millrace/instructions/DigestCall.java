@@ -41,7 +41,7 @@ record DigestCall(String algorithm) implements SummaryCall {
     ByteBuffer state = ByteBuffer.allocate(input.segments().size() * segmentBytes);
     for (Segment segment : input.segments()) {
       if (segment.lengthBytes() == 0) {
-        continue; // an empty segment is not in the state
+        continue; // Empty segments get no record in the task's state.
       }
       long position = 0;
       int n;

@@ -124,7 +124,7 @@ public final class GrepInstruction implements Instruction {
       ByteBuffer counts = ByteBuffer.allocate(input.segments().size() * SEGMENT_BYTES);
       for (Segment segment : input.segments()) {
         if (segment.lengthBytes() == 0) {
-          continue; // an empty segment is not in the state
+          continue; // Empty segments get no record in the task's state.
         }
         Printer printer =
             new Printer(

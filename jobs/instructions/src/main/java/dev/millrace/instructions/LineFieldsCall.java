@@ -66,7 +66,8 @@ record LineFieldsCall(CutList list, Bytes between, byte lineEnd, boolean delimit
       }
     }
 
-    /// Whether `cut` looks for a delimiter before it writes the first field.
+    /// Whether GNU `cut` looks for a delimiter before it writes the first field. It does so if `-s`
+    /// is given and the first field is selected, or if neither is the case.
     private boolean looksAheadForDelimiter() {
       return delimitedOnly == list.has(1);
     }

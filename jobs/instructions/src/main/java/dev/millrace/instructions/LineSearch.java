@@ -16,6 +16,8 @@ import java.util.Optional;
 /// @param pattern the expression that lines are matched against
 record LineSearch(
     boolean ignoreCase, Optional<String> literal, boolean literalIsAll, LinePattern pattern) {
+  /// Matches a character that has a special meaning in a basic regular expression: a backslash,
+  /// `[`, `.`, `*`, `^` or `$`.
   private static final String SPECIAL = "[\\\\\\[.*^$]";
 
   /// @param patterns one or more patterns, separated by line feeds as for `grep`

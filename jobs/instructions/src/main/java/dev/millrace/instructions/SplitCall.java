@@ -99,8 +99,9 @@ record SplitCall(Mode mode, long count, SplitNames.Form names) implements Call {
       return at;
     }
 
-    /// The end of a file of whole lines that begins at `from`. As in `split`, the rest of the input
-    /// becomes one file only when it has less than `length` bytes, or ends with a line feed.
+    /// Returns the end of the output file that begins at `from`, for `-C`: the end of the last line
+    /// that fits in `length` bytes, or `from + length` if no line fits. As in GNU `split`, a rest
+    /// of less than `length` bytes becomes one file even without a final line feed.
     long lineBytesEnd(long from, long length) {
       if (size - from < length) {
         return size;
@@ -131,7 +132,8 @@ record SplitCall(Mode mode, long count, SplitNames.Form names) implements Call {
       }
     }
 
-    /// Reads bytes, and counts each byte of the input only once as progress.
+    /// Reads bytes. Those that were read before use `readInput`, so that each byte of the input
+    /// counts only once as progress.
     private int read(long at, int offset, int length) {
       if (at < progressBytes) {
         int again = (int) Math.min(length, progressBytes - at);

@@ -53,9 +53,8 @@ final class WordBoundaryPattern implements LinePattern {
     return new WordBoundaryMatcher(states, startState, kinds);
   }
 
-  /// Assigns each byte an equivalence class ("kind"), numbered from 0. Bytes that no state
-  /// distinguishes share a class. There are at most 256 classes, which are stored as unsigned
-  /// bytes.
+  /// Assigns each byte an equivalence class, numbered from 0. Bytes that no state distinguishes
+  /// share a class. There are at most 256 classes, which are stored as unsigned bytes.
   private static byte[] kinds(List<State> states) {
     List<BitSet> sets = new ArrayList<>();
     BitSet words = new BitSet();

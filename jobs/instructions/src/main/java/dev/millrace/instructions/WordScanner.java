@@ -49,7 +49,7 @@ final class WordScanner {
   private long lines;
   private long words;
   private long inWord; // 1 when a word is open, else 0
-  private int startFlags; // BEGINS_VISIBLE and DECIDES, if they are already known
+  private int startFlags; // BEGINS_VISIBLE and AFFECTS_WORDS, once they are known
 
   long lines() {
     return lines;

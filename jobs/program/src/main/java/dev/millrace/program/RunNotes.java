@@ -13,8 +13,7 @@ import java.util.stream.Stream;
 
 /// Builds the notes that tell a user how a job's result may differ from running the same command
 /// once locally. A job usually runs the command many times, and each *run* receives one *piece* of
-/// the input. Tasks report the underlying facts as counters, whose names are defined here. All
-/// methods are pure.
+/// the input. Tasks report the underlying facts as counters, whose names are defined here.
 public final class RunNotes {
   /// Counts how many times the command was run on the input.
   public static final String RUNS = "runs";
@@ -90,7 +89,8 @@ public final class RunNotes {
         .toList();
   }
 
-  /// Whether a counter from the run over a single input should also be reported for the whole job.
+  /// Whether a counter concerns the whole job. When a task runs the command separately on each
+  /// input, only these counters are passed on from the individual runs.
   public static boolean isForJob(String counter) {
     return counter.startsWith(DISCARDED)
         || counter.startsWith(NOTE)
@@ -212,9 +212,9 @@ public final class RunNotes {
     return notes;
   }
 
-  /// Returns a warning if the command ran several times on pieces of a split input. Tasks count a
-  /// split input only if the user did not choose how to split it, so an explicit choice produces no
-  /// warning.
+  /// Returns a warning if the command ran several times on pieces of a split input and has no
+  /// `--reduce` step. The `InputKind` counters are set only when Millrace chose how to split the
+  /// input, so there is no warning if the user chose.
   private static Optional<String> runs(Program.Executable command, List<TaskResult> pieces) {
     boolean cut =
         Stream.of(InputKind.values())

@@ -27,8 +27,8 @@ public interface TaskContext {
   /// @throws dev.millrace.base.MillraceException CANCELLED
   void check();
 
-  /// Parks the task's thread until [#check] is due, or until another thread unparks it. Like
-  /// [LockSupport#park()], it may return earlier.
+  /// Parks the task's thread until it is time to call [#check] again, or until another thread
+  /// unparks it. Like [LockSupport#park()], it may return earlier.
   default void park() {
     LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(20));
   }
@@ -88,7 +88,8 @@ public interface TaskContext {
   /// list of running tasks.
   default void workingOn(String input) {}
 
-  /// Adds to one of the counters that the combining step receives.
+  /// Adds to a named counter. The tasks' counters are passed to the step that combines their
+  /// results.
   void add(String counter, long amount);
 
   /// Returns the current input followed by its companion files (related files that are passed along

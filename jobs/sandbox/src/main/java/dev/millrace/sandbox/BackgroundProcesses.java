@@ -150,8 +150,8 @@ public final class BackgroundProcesses {
   }
 
   private static boolean readsPipe(List<ProcessStat> processes, ProcessStat hold) {
-    // Root in a container may be unable to inspect other users' processes, so assume that one of
-    // them reads a pipe.
+    // If even the standard input of `hold` can't be inspected, as can happen to root in a
+    // container, assume that some process reads a pipe.
     return input(hold).isEmpty()
         || processes.stream()
             .map(BackgroundProcesses::input)

@@ -63,6 +63,8 @@ public final class BubblewrapSandbox implements Sandbox, AutoCloseable {
     this(folder, clock, new SystemFacts(), UnaryOperator.identity(), shared, disk);
   }
 
+  /// Creates a sandbox for tests.
+  ///
   /// @param optionsFilter changes bubblewrap's options, so that a test can see the self-test fail
   BubblewrapSandbox(
       Path folder,
@@ -88,8 +90,9 @@ public final class BubblewrapSandbox implements Sandbox, AutoCloseable {
     return retest();
   }
 
-  /// Repeats the self-test unless the full level has passed it, so that a fix to the machine takes
-  /// effect without a restart. A level that has passed is only ever replaced by a better one.
+  /// Repeats the self-test, so that a fix to the machine takes effect without a restart. It is
+  /// skipped if the `FULL` level has already passed. A level that has passed is never replaced by a
+  /// lower one or by a failure.
   public synchronized SandboxReport retest() {
     SandboxReport known = report;
     ProgramStarter proven = sandboxed;

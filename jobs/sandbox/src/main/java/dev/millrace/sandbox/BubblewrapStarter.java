@@ -115,7 +115,8 @@ final class BubblewrapStarter implements ProgramStarter {
     return supervised;
   }
 
-  /// Implements [ProcessIds#setNextPid].
+  /// Sets the next process id in the sandbox that `firstProcess` belongs to. See
+  /// [ProcessIds#setNextPid].
   void varyIds(Path firstProcess) {
     ids.setNextPid(firstProcess);
   }

@@ -34,7 +34,7 @@ interface CgroupFactory extends AutoCloseable {
   /// Creates a group without limits. `name` must not be in use.
   Cgroup make(String name) throws IOException;
 
-  /// Removes the folder. All programs must have ended.
+  /// Removes the folder that holds this factory's cgroups. All programs must have ended.
   @Override
   void close();
 }

@@ -42,8 +42,10 @@ final class CgroupFinder {
   private final Path folderListFile;
   private final String name;
 
-  /// @param folderListFile a file that lists the created folders. If the process is killed, the
-  ///   next start uses it to remove them
+  /// Creates a finder. The machine isn't changed until `open` is called.
+  ///
+  /// @param folderListFile a file that lists the created cgroup folders. If the process is killed,
+  ///   the next start uses it to remove them
   /// @param name the name of these folders; no other sandbox on the machine has it
   CgroupFinder(MachineFacts facts, Scopes scopes, Path folderListFile, String name) {
     this.facts = facts;

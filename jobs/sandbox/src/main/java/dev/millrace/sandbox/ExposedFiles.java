@@ -277,7 +277,7 @@ final class ExposedFiles {
     try {
       Files.deleteIfExists(copy);
     } catch (IOException e) {
-      // removed with the folder at the end
+      // The copy will be removed with the whole folder, on close.
     }
   }
 

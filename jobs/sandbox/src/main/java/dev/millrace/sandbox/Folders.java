@@ -101,7 +101,8 @@ public final class Folders {
     long sumBytes = 0;
     Deque<Path> unlisted = new ArrayDeque<>(List.of(folder));
     while (!unlisted.isEmpty()) {
-      // With the dot, opening fails instead of blocking if a named pipe has replaced the folder.
+      // Appending `.` makes the open fail, instead of blocking, if the program has replaced the
+      // folder with a named pipe.
       try (DirectoryStream<Path> entries = Files.newDirectoryStream(unlisted.pop().resolve("."))) {
         for (Path entry : entries) {
           BasicFileAttributes found =

@@ -59,7 +59,8 @@ public record ImageFiles(Path root) {
     write(etc.resolve("passwd"), users);
     write(etc.resolve("group"), groups);
     write(etc.resolve("hosts"), ExposedFiles.HOSTS);
-    // With this mount point in place, a sandbox can mount /etc as a whole.
+    // Create the mount point for `PythonSite` now. Otherwise, every sandbox would have to rebuild
+    // the read-only /etc entry by entry in order to add it.
     Files.createDirectory(deleteAndReturn(etc.resolve(Path.of(PythonSite.INSIDE).getFileName())));
     Path temporary = deleteAndReturn(writableFolder(TOP.resolve("var")).resolve("tmp"));
     Files.createSymbolicLink(temporary, Path.of(ImageRoot.SCRATCH));
@@ -86,7 +87,8 @@ public record ImageFiles(Path root) {
         if (++links > MAX_LINKS) {
           return Optional.empty();
         }
-        // Parsing drops trailing slashes, which would make the kernel follow the next link.
+        // Converting to a string and back drops trailing slashes, which would make the kernel
+        // follow the next link.
         Path target = Path.of(Files.readSymbolicLink(onHost(next)).toString());
         List<Path> inserted = new ArrayList<>();
         target.forEach(inserted::add);

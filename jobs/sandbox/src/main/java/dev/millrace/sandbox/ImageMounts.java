@@ -71,6 +71,9 @@ final class ImageMounts {
     }
   }
 
+  /// Whether the sandbox must create the working folder. It need not if the folder is at or above a
+  /// mount point, or inside a bind. It must if the folder is inside `/tmp`, which starts empty, or
+  /// if the folder is outside all mounts and the image lacks it.
   private boolean isMissing(Path folder) {
     if (mountPoints.keySet().stream().anyMatch(point -> point.startsWith(folder))
         || image.binds().stream().anyMatch(bind -> folder.startsWith(bind.path()))) {

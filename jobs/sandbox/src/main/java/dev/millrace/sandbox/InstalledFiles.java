@@ -127,7 +127,8 @@ final class InstalledFiles {
         all.addAll(parts);
         return false;
       }
-      // The file may be uninstalled before the list is refreshed.
+      // Use `--ro-bind-try`, because the file may be uninstalled before the cached list is
+      // refreshed.
       all.add(new ExposedPath(inside, List.of("--ro-bind-try", path.toString(), inside)));
       return true;
     } catch (IOException | UncheckedIOException _) {

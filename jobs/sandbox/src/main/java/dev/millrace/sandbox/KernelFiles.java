@@ -38,12 +38,13 @@ final class KernelFiles implements Closeable {
     return new String(buffer, 0, Math.max(0, file.read(buffer)), UTF_8);
   }
 
-  /// Like [CgroupFiles#number(Path)].
+  /// Reads a file that holds a single number, like [CgroupFiles#number(Path)].
   long number(Path path) {
     return CgroupFiles.parse(readOrEmpty(path).strip());
   }
 
-  /// Like [CgroupFiles#number(Path, String)].
+  /// Reads the number with the given name from a file of names and values, like
+  /// [CgroupFiles#number(Path, String)].
   long number(Path path, String name) {
     return CgroupFiles.parse(readOrEmpty(path), name);
   }

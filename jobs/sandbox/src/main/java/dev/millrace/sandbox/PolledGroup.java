@@ -229,7 +229,8 @@ final class PolledGroup implements Cgroup {
   @Override
   public synchronized void killAll() {
     if (onDisk.isEmpty() && root.isAlive()) {
-      // bubblewrap is killed next. A child that it started in between would wait for it forever.
+      // Stop bubblewrap before listing its descendants. It is killed next, and a child that it
+      // started after the listing would wait for it forever.
       Libc.signal(root.pid(), Libc.SIGSTOP);
       CgroupFiles.awaitCondition(() ->
           ProcessStat.of(root.pid())

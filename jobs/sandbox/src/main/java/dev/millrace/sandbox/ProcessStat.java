@@ -32,7 +32,7 @@ record ProcessStat(
 
   private static final Pattern NUMBER = Pattern.compile("(?md)^(\\w+):\\s+(\\d{1,15})(?: kB)?$");
 
-  /// Returns nothing if the process is gone.
+  /// Reads the state of a process, or returns empty if the process is gone.
   static Optional<ProcessStat> of(long id) {
     String line = read(id, "stat");
     int nameEnd = line.lastIndexOf(')');
@@ -66,7 +66,7 @@ record ProcessStat(
     return (state == 'Z' || state == 'X') && threads <= 1;
   }
 
-  /// Whether it is process 1 of a PID namespace below the node's.
+  /// Whether this is process 1 of a PID namespace nested in the node's namespace.
   boolean isFirstInNamespace() {
     return FIRST_IN_NAMESPACE.matcher(read("status")).find();
   }

@@ -61,6 +61,9 @@ final class SandboxPool {
         .or(() -> startInNew(bubblewrapStarter, request, wrapper, key));
   }
 
+  /// Whether a request can run in a reused sandbox. It can't if it allows more scratch space than
+  /// memory, writes to its environment, uses an image that lacks the standard folders, or sets one
+  /// of the shell's special variables.
   private static boolean canShare(SandboxRequest request) {
     return request.limits().scratchBytes() <= request.limits().memoryBytes()
         && request.software().filter(EnvironmentFolder::writable).isEmpty()

@@ -6,9 +6,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 
-/// Builds the command that asks systemd for a transient scope that is delegated to the caller.
-/// `busctl`, which comes with systemd, calls `StartTransientUnit`. Pure.
-/// (org.freedesktop.systemd1(5))
+/// Builds the command that asks systemd for a transient scope: a cgroup that the caller may
+/// subdivide. The command uses `busctl`, which comes with systemd, to call `StartTransientUnit`
+/// (see org.freedesktop.systemd1(5)). This class does no I/O.
 ///
 /// The scope gets the limits of the node's own cgroup, which then apply to all programs together.
 final class ScopeCall {

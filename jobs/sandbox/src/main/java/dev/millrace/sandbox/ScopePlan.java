@@ -3,12 +3,14 @@ package dev.millrace.sandbox;
 import java.nio.file.Path;
 
 /// How a process under systemd obtains a cgroup that it may subdivide: by asking the system's or
-/// the user's service manager for a transient scope. Each scope starts with one process. Pure.
+/// the user's service manager for a transient scope. Each scope starts with one process.
 ///
-/// A process is never moved out of a service, because the limits and other settings of its unit
-/// must continue to apply. If this user may write to the whole hierarchy, programs get a scope
-/// beside the node. A login session belongs to root, and only the manager can move a process out of
-/// it. In that case the node itself moves into the scope, which also holds the programs' cgroups.
+/// A node that runs as a service is never moved out of it, because the limits and other settings of
+/// its unit must continue to apply. If the node's user may write to the manager's whole cgroup
+/// hierarchy, the programs get a separate scope, and the node stays where it is. That doesn't work
+/// from a login session, whose cgroup belongs to root, so that only the manager can move a process
+/// out of it. In that case the node itself moves into the new scope, and creates the programs'
+/// cgroups there.
 enum ScopePlan {
   /// Root asks the system's manager for a scope that holds only programs.
   SYSTEM_BESIDE,

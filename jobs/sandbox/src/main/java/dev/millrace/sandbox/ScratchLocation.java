@@ -26,7 +26,8 @@ final class ScratchLocation {
     this.mountPoint = parent.resolve("mount");
   }
 
-  /// Opens a folder on the disk, or returns nothing if the scratch is in memory.
+  /// Opens an on-disk scratch folder if the scratch limit exceeds the memory limit. Returns empty
+  /// if the scratch space stays in memory.
   Optional<DiskScratch.Folder> open(SandboxLimits limits) throws IOException {
     if (limits.scratchBytes() <= limits.memoryBytes()) {
       return Optional.empty();

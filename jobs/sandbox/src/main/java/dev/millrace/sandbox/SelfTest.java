@@ -68,8 +68,9 @@ final class SelfTest {
   private static final String FORK =
       "i=0; while [ $i -lt " + FORKS + " ]; do sleep 9 & i=$((i + 1)); echo forked; done";
 
-  /// Uses more than one period's CPU quota. Setting up the sandbox alone nearly uses that quota.
-  /// With a larger quota, the program wouldn't reach the limit on a busy machine.
+  /// A script that uses more CPU time than the test's quota allows in one scheduling period. The
+  /// quota is so small that setting up the sandbox nearly uses it up. With a larger one, the
+  /// program wouldn't be throttled on a busy machine.
   private static final String BURN =
       "burn() { i=0; while [ $i -lt 5000 ]; do i=$((i + 1)); done; }; burn & burn; wait";
 
@@ -99,7 +100,8 @@ final class SelfTest {
         : Optional.empty();
   }
 
-  /// The report for a [#startProblem] of bubblewrap.
+  /// Returns the report for a machine on which bubblewrap is installed but can't start a program.
+  /// `why` is the result of [#startProblem].
   SandboxReport stopped(String why) {
     return SandboxReport.stoppedAt(List.of(bubblewrap("it is installed")), refused(why));
   }
@@ -351,7 +353,9 @@ final class SelfTest {
             outcome.end());
   }
 
-  /// @param startMillis the time that it takes to set up a sandbox now
+  /// Tests that a program can't exceed its process limit.
+  ///
+  /// @param startMillis how long it currently takes to set up a sandbox
   private Property processes(long startMillis) {
     boolean polled = !resources.cgroupFactory().controllers().contains(Controller.PIDS);
     SandboxLimits limits =

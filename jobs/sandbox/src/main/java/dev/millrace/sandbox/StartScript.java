@@ -158,7 +158,8 @@ final class StartScript {
             environment.entrySet().stream().map(entry -> entry.getKey() + "=" + entry.getValue()));
   }
 
-  /// The command that makes `init.sh` perform one run.
+  /// Returns the line that tells `init.sh`, the first process of a reusable sandbox, to run one
+  /// program.
   static String run(SandboxRequest request, Optional<CommandWrapper> wrapper) {
     String prologue = export(BwrapOptions.environment(request));
     List<String> command = request.command();

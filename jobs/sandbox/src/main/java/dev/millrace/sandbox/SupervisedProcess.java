@@ -127,8 +127,8 @@ final class SupervisedProcess implements RunningProgram {
     }
   }
 
-  /// Returns the time until the next limit check. It never exceeds a whole time limit, because the
-  /// limit may be restarted in the meantime.
+  /// Returns the time until the next limit check. The wait is never longer than the configured time
+  /// limit, because `restartTime` may start that limit again during the wait.
   private synchronized long nanosUntilCheck() {
     long leftNanos =
         Math.min(

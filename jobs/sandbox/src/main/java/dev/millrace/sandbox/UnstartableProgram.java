@@ -13,7 +13,7 @@ final class UnstartableProgram implements RunningProgram {
 
   private final InputStream stderr;
 
-  /// @param why the text on its standard error
+  /// @param why the error message, which appears on the program's standard error
   UnstartableProgram(String why) {
     this.stderr =
         new ByteArrayInputStream(("millrace: " + why + "\n").getBytes(StandardCharsets.UTF_8));

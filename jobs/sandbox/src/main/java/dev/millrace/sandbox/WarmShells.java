@@ -16,8 +16,9 @@ import org.slf4j.LoggerFactory;
 
 /// A pool of prestarted shells that wait inside new cgroups, ready to start the next sandboxed
 /// programs. When a process joins a cgroup, the kernel synchronizes with all CPUs. That takes up to
-/// ten milliseconds, as long as the rest of a start, so the next program's shell is started while
-/// the current program runs. No shell is started before the first program. Thread-safe.
+/// ten milliseconds, which is as long as all the other steps of starting a program. The next
+/// program's shell is therefore started while the current program runs. No shell is started before
+/// the first program. Thread-safe.
 final class WarmShells implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(WarmShells.class);
   private static final Path ROOT = Path.of("/");

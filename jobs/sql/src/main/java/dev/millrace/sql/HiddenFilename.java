@@ -112,6 +112,8 @@ final class HiddenFilename {
     };
   }
 
+  /// Returns the alias of the table at a token index (`v` in `visits v`, `visits AS v` or `v:
+  /// visits`), or the table's name if it has no alias.
   private String alias(int table) {
     if (keyword(table - 1).equals(":")) {
       return tokens.get(table - 2).value();
@@ -150,6 +152,8 @@ final class HiddenFilename {
     }
   }
 
+  /// Adds columns to the EXCLUDE list of a star, creating the list if needed. A list that already
+  /// mentions `filename` is left unchanged.
   private void exclude(int star, String columns) {
     if (!keyword(star + 1).equals("exclude") || star + 2 >= tokens.size()) {
       insertions.put(tokens.get(star).end(), " EXCLUDE (" + columns + ") ");

@@ -9,13 +9,14 @@ import java.util.regex.Pattern;
 /// Distinguishes local file paths in a query from the names of tables that the query itself
 /// defines. Immutable.
 final class LocalPaths {
+  /// Text that contains a dot, a slash or a star, and is not a URL.
   private static final Pattern PATH = Pattern.compile("(?s)(?!\\w+://).*[./*].*");
 
   /// A name in double quotes is usually an identifier, so it needs a known file extension.
   private static final Pattern DATA_FILE =
       Pattern.compile("(?is).*\\.(?:[ct]sv|xlsx|parquet|jsonl?|ndjson)(?:\\.\\w+)?");
 
-  /// The names, in lower case, that `CREATE` and `WITH` define.
+  /// The lower-case names of the tables and views that the query defines with `CREATE` or `WITH`.
   private final Set<String> defined = new HashSet<>();
 
   LocalPaths(List<Token> query) {

@@ -148,7 +148,9 @@ public final class QueryText {
   }
 
   /// Returns a query in which a local path is replaced wherever it refers to files. Ordinary string
-  /// literals with the same text are left unchanged.
+  /// literals with the same text are left unchanged. To tell the two apart, each occurrence in turn
+  /// is replaced by a probe path, and the query is analysed to see whether the probe appears among
+  /// its file names.
   public static String withLocalName(String sql, String name, String replacement) {
     String probe = "probe-" + Integer.toHexString(sql.hashCode()) + "/";
     Map<Token, String> uses = new LinkedHashMap<>();

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /// A parsed result in the [ResultFormat#TABLE] format. That format is CSV with a row of column
-/// names, a row of types, and up to [#mostRows] data rows. One extra row indicates that the query
+/// names, a row of types, and up to `mostRows` data rows. One extra row indicates that the query
 /// has more.
 ///
 /// @param rows the data rows, with NULL as an empty cell

@@ -22,11 +22,13 @@ public record StoredName(String text, BucketName bucket, KeySelection keys) {
   /// run`.
   public static final String INPUTS = InputQuery.INPUTS;
 
-  /// The prefix of the [#path] of an input whose label is not an `mr://` name. No bucket can have
-  /// this name.
+  /// The prefix of the engine's path for an input whose label is not an `mr://` name. No bucket can
+  /// have this name.
   public static final String RELATIVE = SCHEME + "_/";
 
-  /// Returns the path under which the engine finds the input with this label.
+  /// Returns the path under which the SQL engine finds the input with this label. In a local path,
+  /// the segments `.` and `..` and empty segments are prefixed with an underscore: `../a.csv`
+  /// becomes `mr://_/_../a.csv`.
   public static String path(String label) {
     return label.startsWith(SCHEME)
         ? label
@@ -85,7 +87,7 @@ public record StoredName(String text, BucketName bucket, KeySelection keys) {
   }
 
   /// Whether this is a folder or pattern that matches the input without explicitly asking for
-  /// analysis results (see `AnalysisResults.isNamed`).
+  /// analysis results, the files that Millrace's analyses write (see `AnalysisResults.isNamed`).
   public boolean findsUnnamed(String label) {
     return !keys.single() && !AnalysisResults.isNamed(keys.path(keys.name()), label);
   }

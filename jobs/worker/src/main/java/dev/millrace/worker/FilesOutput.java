@@ -149,7 +149,8 @@ final class FilesOutput extends TaskOutput {
     throw new IllegalStateException("bug: a file came back inline");
   }
 
-  /// Whether the output holds no more memory than one frame until it is finished.
+  /// Whether the output is a single file that fits in one encrypted frame, and so needs little
+  /// memory while it waits to be finished.
   boolean isOneSmallFile() {
     return names.size() == 1 && writtenBytes() <= Limits.FRAME_BYTES;
   }

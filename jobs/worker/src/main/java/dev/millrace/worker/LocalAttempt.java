@@ -41,12 +41,17 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// One attempt of one task on this worker. A shell command first waits for its memory and cores.
-/// The attempt then waits at the `SliceGate` for a slot, computes, and yields the slot whenever it
-/// is another attempt's turn. Its `SlotHandle` is its handle for that time slicing. After
-/// computing, it waits for its output to become durable without holding a slot. Short `--each`
-/// tasks are grouped by [TaskPacks] into *packs*, which share one thread and one reservation of
-/// memory and cores.
+/// Runs one attempt of one task on this worker, in these steps:
+///
+/// 1. If the task starts processes, it waits for their memory and cores to be reserved.
+///
+/// 2. It waits at the `SliceGate` for a slot and computes, yielding the slot whenever it is another
+///    attempt's turn.
+///
+/// 3. It waits for its output to become durable, without holding a slot.
+///
+/// Short `--each` tasks are grouped by [TaskPacks] into *packs*, which share one thread and one
+/// reservation of memory and cores.
 ///
 /// Cancellation sets a flag that reads, writes and [TaskContext#check] test. The thread is not
 /// interrupted. If the thread never returns from a plug-in, the attempt ends without it.

@@ -37,8 +37,8 @@ import java.util.function.Supplier;
 /// [SliceGate] lets only as many compute at once as there are slots. While one task's output
 /// becomes durable, the next task is already computing in its slot.
 public final class LocalWorker implements Worker {
-  /// How many tasks per slot the worker accepts at once (its "places"). They share the slots by
-  /// time slicing, and each holds memory for its input and output.
+  /// How many tasks per slot the worker accepts at once. They share the slots by time slicing, and
+  /// each holds memory for its input and output.
   static final int PLACES_PER_SLOT = 3;
 
   /// How many additional tasks per slot may be waiting for disks after computing. Each holds memory

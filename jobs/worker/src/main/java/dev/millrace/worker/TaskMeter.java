@@ -47,8 +47,8 @@ final class TaskMeter {
     return latest != null;
   }
 
-  /// Asks for a sample if the last one is old. This keeps the clock out of [#sampleIfDue], which
-  /// runs for every read and write.
+  /// Asks for a sample if the last one is old. Readers call this, so that [#sampleIfDue], which
+  /// runs for every read and write, only has to test a flag instead of reading the clock.
   void requestSampleIfOld() {
     Sample last = latest;
     sampleIsDue = last != null && clock.nanoTime() - last.atNanos() >= SAMPLE_NANOS;

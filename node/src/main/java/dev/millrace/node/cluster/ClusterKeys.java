@@ -160,7 +160,8 @@ public final class ClusterKeys {
         (holder, holderKey) -> {
           activateIfPrepared(register.keyInUse());
           if (holderKey.number() > keys.current() && term.lineage() > 1) {
-            // The cluster was recovered from a master that had missed a rotation.
+            // The holder has a newer key than the leader, because the cluster was recovered from a
+            // master that had missed a rotation. Adopt the holder's keys.
             changeExclusively(() -> {
               keys.adoptSuccessors(peers.call(holder, SHARE, holderKey, TIMEOUT));
               onKeysChanged.run();

@@ -27,8 +27,8 @@ public final class GatewayMillrace implements Millrace {
   private static final Duration LEADER_SEARCH_TIME = Duration.ofSeconds(9);
 
   /// The longest time needed to find out that a master is unresponsive. If the first attempt at the
-  /// known leader fails within this time, its duration is deducted from `SEARCH`. An attempt that
-  /// took longer was waiting for something else, so the search gets its full time.
+  /// known leader fails within this time, its duration is deducted from `LEADER_SEARCH_TIME`. An
+  /// attempt that took longer was waiting for something else, so the search gets its full time.
   private static final Duration UNRESPONSIVE_DETECTION_TIME = Duration.ofSeconds(7);
 
   private final Files files;

@@ -28,6 +28,8 @@ import java.util.stream.Stream;
 ///   those of AWS
 /// @param say receives messages for the user who starts the node
 public record DefaultBuckets(Millrace store, S3Access s3, boolean asAtMinio, Consumer<String> say) {
+  /// Creates the bucket unless it exists, and gives a new bucket the requested policy for anonymous
+  /// callers.
   public void make(DefaultBucket bucket) {
     BucketName name = bucket.name();
     boolean created = create(name);

@@ -83,7 +83,7 @@ public final class GatewayList {
         return;
       }
     } catch (MillraceException _) {
-      // replaced below
+      // The unreadable file is replaced below.
     }
     write(folder, addresses);
   }
@@ -120,7 +120,7 @@ public final class GatewayList {
         return address;
       }
     } catch (IllegalArgumentException | MillraceException _) {
-      // refused below
+      // The invalid address is reported below.
     }
     throw new MillraceException(
         ErrorCode.CONFIGURATION,

@@ -44,6 +44,8 @@ public final class HomePermissions {
     check(folder, HomeFolderCheck::isOwn);
   }
 
+  /// Checks the permissions of the files under a folder.
+  ///
   /// @param isChecked which entries at the top of the folder are checked
   private static void check(Path folder, Predicate<String> isChecked) {
     if (ProcessUser.isRoot() || ProcessUser.id().isEmpty()) {

@@ -64,7 +64,9 @@ public final class HomeTime implements Clock {
   @GuardedBy("saving")
   private @Nullable State saved;
 
-  /// @param clock may jump
+  /// Loads the state from the home's `tidied` file, if there is one.
+  ///
+  /// @param clock the underlying clock, which may jump
   public HomeTime(Home home, Clock clock) {
     this(home.folder().resolve("tidied"), clock, home::format);
   }
@@ -77,6 +79,9 @@ public final class HomeTime implements Clock {
     this.saved = state;
   }
 
+  /// Returns the time to compare expiry dates with, after saving the state if the file is out of
+  /// date.
+  ///
   /// @throws MillraceException when the file can't be written
   @Override
   public long currentMillis() {

@@ -29,7 +29,7 @@ public record LockHolder(long pid, String command) {
               line -> pidOf(line, String.valueOf(inode)).flatMap(LockHolder::ofProcess).stream())
           .toList();
     } catch (IOException | UnsupportedOperationException | IllegalArgumentException e) {
-      // not Linux, or a system that hides the processes of other users
+      // This isn't Linux, or the system hides the processes of other users.
       return List.of();
     }
   }

@@ -55,7 +55,8 @@ record Launcher(String script, Map<String, String> variables, Map<String, String
     return words;
   }
 
-  /// Starts the node of a home. Fails as [ProcessOutputLog#start].
+  /// Starts a node by running `millrace up` on its home. Throws the same errors as
+  /// [ProcessOutputLog#start].
   ProcessHandle up(Path home, List<String> options) {
     return new ProcessOutputLog(home).start(command("up", home, options), variables).toHandle();
   }

@@ -43,7 +43,8 @@ final class Monitor {
   private final Launcher launcher;
   private final Path folder;
 
-  /// The epoch of the restart lease under which a sibling started this monitor, or 0 if none did.
+  /// The epoch of the lease that the leader granted to a sibling for restarting this monitor, or 0
+  /// if no sibling started it.
   private final long startedUnder;
 
   private final Clock clock;

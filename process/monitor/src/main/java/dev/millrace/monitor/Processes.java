@@ -19,12 +19,16 @@ import java.util.stream.Stream;
 final class Processes {
   private static final Duration POLL = Duration.ofMillis(20);
 
+  /// Finds a Millrace systemd unit in a cgroup path, such as `millrace-node` in
+  /// `/system.slice/millrace-node.service`.
   private static final Pattern UNIT = Pattern.compile("/(millrace-(?:node|monitor))\\.service\\b");
 
   private Processes() {}
 
   /// Returns whether a process is running and isn't a zombie. The JDK considers a process alive
-  /// until its parent reaps it, and a container's init process may never reap orphans.
+  /// until its parent reaps it, and a container's init process may never reap orphans. In
+  /// `/proc/PID/stat`, the state follows the command name in parentheses, so a zombie reads `123
+  /// (java) Z`.
   static boolean isRunning(ProcessHandle process) {
     // house: this runs several times a second, and a channel costs several times as much
     try (var file = new FileInputStream("/proc/" + process.pid() + "/stat")) {

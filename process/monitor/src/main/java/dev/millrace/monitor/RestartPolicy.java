@@ -14,7 +14,8 @@ final class RestartPolicy {
   /// The number of consecutive exits that counts as a crash loop.
   private static final int CRASH_LOOP_EXITS = 6;
 
-  /// The shortest period that a crash loop message shows.
+  /// The minimum number of minutes that a crash loop message shows. A shorter loop is rounded up to
+  /// this.
   private static final long LOOP_MINUTES = 2;
 
   private final Backoff backoff = new Backoff(Duration.ofSeconds(1), Duration.ofSeconds(60));
@@ -27,6 +28,8 @@ final class RestartPolicy {
     startNanos = now;
   }
 
+  /// Records that the process is still running, and resets the delay once it has run for
+  /// `STABLE_AFTER`.
   void running(long now) {
     if (now - startNanos >= STABLE_AFTER.toNanos()) {
       consecutiveExits = 0;

@@ -37,6 +37,9 @@ final class WatchedNode {
   @GuardedBy("this")
   private String lastExitReason = "";
 
+  /// Creates the supervisor of one node.
+  ///
+  /// @param starter starts a new node process
   /// @param restart false to only adopt running processes, and never start one
   WatchedNode(Path home, Supplier<ProcessHandle> starter, boolean restart) {
     this.home = home;

@@ -95,8 +95,9 @@ public record AnalysedFiles(Catalog catalog) {
     return new KeyScope(file.bucket(), KeyPaths.parent(file.key().value()));
   }
 
-  /// Returns whether any of these files now has different content from what was analysed. A
-  /// per-version result is never outdated, and neither is the result of a deleted recording.
+  /// Returns whether any of these files now has different content from what was analysed. A deleted
+  /// file doesn't count as replaced. This is always false for a result that belongs to one
+  /// particular file version, which is recognized by the `versionSuffix` in its path.
   boolean anyReplaced(List<AnalysedFile> files, KeyScope result) {
     var versions = new UncheckedVersionLookup(catalog);
     return files.stream()

@@ -18,7 +18,7 @@ import java.util.Optional;
 /// attention. If the recording covers several patients, the worst result counts.
 ///
 /// @param standing the review status that the result calls for
-/// @param priority orders verdicts with the same status, highest first
+/// @param priority orders summaries with the same status, highest first
 /// @param text a phrase that may contain a patient's name and measurements
 /// @param findings a digest of each finding for any patient, covering the vital sign and the
 ///   severity but no measured value

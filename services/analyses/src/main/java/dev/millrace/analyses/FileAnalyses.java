@@ -175,11 +175,13 @@ public final class FileAnalyses {
     return versions.job(id).flatMap(Job::reusedFrom).orElse(id);
   }
 
-  /// Returns the analyses of the current content of a main file and its companion files. Analyses
-  /// run under this name come first, and then the newest.
+  /// Returns the analyses of the current content of a main file and its companion files. Those that
+  /// list the main file under its current name come first, and then the newest.
   ///
-  /// @param mayChange tests whether a rename detected here may be saved in the record for a given
-  ///   result
+  /// An analysis that read the same content under another name may reveal that the file was
+  /// renamed. Its record is then updated.
+  ///
+  /// @param mayChange tests whether the record for a given result folder may be updated
   List<StoredAnalysis> of(KeyScope file, ContentTag content, Predicate<KeyScope> mayChange) {
     List<StoredAnalysis> found = new ArrayList<>();
     for (Row<StoredAnalysis> row : index.find(List.of(FileIndex.term(content)))) {
@@ -341,7 +343,8 @@ public final class FileAnalyses {
 
   private record Rename(KeyScope from, KeyScope to) {
     /// Infers the rename that turned `before` into `after`. It picks the highest folder whose
-    /// rename explains the new name, or else the file itself.
+    /// rename explains the new name, or else the file itself. For example, `a/x/f.csv` becoming
+    /// `b/x/f.csv` is a rename of `a/` to `b/`.
     static Rename between(KeyScope before, KeyScope after) {
       List<KeyScope> from = before.withAncestors();
       List<KeyScope> to = after.withAncestors();

@@ -33,7 +33,9 @@ record Review(
   record Earlier(Status standing, List<Integer> findings, Optional<Seen> seen) {
     static final int MAX_FINDINGS = 500;
 
-    /// Returns whether the recomputed result has no finding that is new or worse than these.
+    /// Returns whether the recomputed result has nothing new to report. That is the case if it
+    /// could not be judged, or if it has the same status and no finding that is new or worse than
+    /// these.
     boolean covers(AnalysisSummary analysisSummary) {
       return analysisSummary.standing() == Status.NOT_JUDGED
           || (analysisSummary.standing() == standing

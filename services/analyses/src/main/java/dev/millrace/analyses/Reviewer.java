@@ -118,6 +118,7 @@ public final class Reviewer {
     return page.last() ? Optional.empty() : Optional.of(page.entries().getLast().key());
   }
 
+  /// Whether the analysis started within the last 30 days.
   private boolean isRecent(StoredAnalysis analysis) {
     return clock.currentMillis() - analysis.startedMillis() < RECENT.toMillis();
   }

@@ -76,7 +76,8 @@ record StoredAnalysis(
 
   /// Returns the search terms under which this record is indexed: its result, the names of its
   /// inputs and the content of its main file. An analysis with a review is also indexed by its job,
-  /// by its status while the review is open, and by `DUE` while its message is waiting to be sent.
+  /// by its status while the review is open, and by `MESSAGE_DUE_TERM` while its message is waiting
+  /// to be sent.
   List<String> terms() {
     List<String> terms = new ArrayList<>(List.of(FileIndex.term(result())));
     inputs.forEach(input -> terms.add(FileIndex.term(KeyScope.of(input.bucket(), input.key()))));

@@ -158,6 +158,8 @@ public record UnreviewedAnalyses(
             MAX_ENTRIES);
   }
 
+  /// Whether the caller may see an analysis. One without a result is shown only if its job hasn't
+  /// succeeded. Its review is closed here if it is old.
   private boolean isShown(Caller caller, Row<StoredAnalysis> row) {
     StoredAnalysis analysis = row.value();
     if (analyses.hasResult(analysis, analysis.result())) {
@@ -168,8 +170,8 @@ public record UnreviewedAnalyses(
   }
 
   /// Returns whether a worse analysis of the same recording hides this one, so that each recording
-  /// is listed only once. Marking an analysis as seen also covers the analyses that had been
-  /// started by then.
+  /// is listed only once. If the worse analysis was marked as seen, it still hides this one, unless
+  /// this one was started later than the mark.
   private boolean isHiddenByWorseAnalysis(
       Caller caller, StoredAnalysis analysis, Set<String> personallySeenIds) {
     return analyses

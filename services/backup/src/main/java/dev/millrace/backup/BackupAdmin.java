@@ -157,8 +157,8 @@ public final class BackupAdmin {
       changes.requireFormat(FeatureFormat.MOVES);
     }
     AddedTarget added = master.add(new BackupMaster.Addition(request, true));
-    // Don't audit with a separate command, whose failure would lose the only response that contains
-    // the recovery key.
+    // `record` is used instead of a catalog command of its own, because the failure of such a
+    // command would lose the only response that contains the recovery key.
     audit.record(caller, "add-backup-target", added.target());
     return added;
   }

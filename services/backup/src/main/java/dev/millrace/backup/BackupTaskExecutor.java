@@ -128,6 +128,8 @@ final class BackupTaskExecutor {
             step);
   }
 
+  /// Runs a task that reads from the target. If it encounters damaged files, the damage is
+  /// investigated and recorded in the target's status, even if the task fails.
   private BackupReport recordingDamage(Supplier<BackupReport> reader) {
     try {
       return retrying(reader);
@@ -277,6 +279,8 @@ final class BackupTaskExecutor {
     }
   }
 
+  /// Verifies the next portions (slices) of the target, so that successive scheduled backups
+  /// gradually read all of it back.
   private List<String> verifyDueSlices() {
     TargetMarker marker = requireOwnMarker();
     TargetDisk disk = disk(marker);
@@ -305,7 +309,9 @@ final class BackupTaskExecutor {
               .forEach(it -> kept.add(it.id()));
           return kept;
         },
-        // Erased data is removed together with its last snapshot. Other unused data waits until
+        // Decides whether to remove all unused data. That is done if the target is full, or if
+        // files were erased and older snapshots have gone since the last such cleanup, so that
+        // erased data disappears with its last snapshot. Otherwise, unused data waits until
         // repacking is worthwhile.
         oldestMillis ->
             full || (oldestMillis > cleanMillis && !ErasedList.read(catalog).isEmpty()));

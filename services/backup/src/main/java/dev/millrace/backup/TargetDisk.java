@@ -80,7 +80,8 @@ final class TargetDisk implements KnownSnapshots {
   /// Lists the snapshots on the disk, and records which expected ones have disappeared or
   /// reappeared, so that `millrace health` agrees with the listing.
   SnapshotList list(Repository repository) {
-    // A task may add and remove snapshots meanwhile.
+    // A task may add and remove snapshots during the listing. A snapshot therefore counts as
+    // missing only if it was expected both before and after it.
     List<String> expected = new ArrayList<>(expected());
     List<String> present = repository.snapshots().ids();
     SnapshotList found = repository.snapshots().list();

@@ -211,8 +211,8 @@ final class TargetSetup {
       requireNoErasedFiles(repository);
     }
     Optional<TargetMarker> found = repository.marker();
-    // An unreadable marker may be replaced only if it has no second copy. It is then from release
-    // 0.3.0, whose markers contain nothing that must be kept.
+    // An unreadable marker may be replaced only if the target has no second copy of it. A marker
+    // without a copy was written by release 0.3.0, whose markers contain nothing that must be kept.
     if (found.isEmpty()
         && repository.integrity(Repository.copyOf(BackupTarget.MARKER)) == Integrity.UNREADABLE) {
       throw repository.unreadable(BackupTarget.MARKER);

@@ -87,6 +87,8 @@ final class TaskAttempt implements TaskProgress {
         });
   }
 
+  /// The result of a task's work.
+  ///
   /// @param error the error that stopped the task before it finished
   private record Outcome(BackupReport report, Optional<ErrorMessage> error) {
     static Outcome of(ErrorMessage error) {

@@ -50,8 +50,9 @@ record UnrecognizedSnapshots(SnapshotWriter.Source store, TargetSecrets target) 
     boolean owned =
         known.stream()
             .anyMatch(it -> marker.map(TargetMarker::owner).equals(Optional.of(it.owner())));
-    // A restore clears the owner in the target's record, and stores the restored snapshot's time
-    // there.
+    // Find the time of the latest snapshot that is known to belong to this store's history. That is
+    // a disk's last good snapshot, or the snapshot from which this store was restored: a restore
+    // clears the owner in the target's record, and stores that snapshot's time there.
     long ownMillis =
         Stream.concat(
                 disks.stream().map(StoredDisk::lastGoodMillis),
@@ -72,8 +73,9 @@ record UnrecognizedSnapshots(SnapshotWriter.Source store, TargetSecrets target) 
         .toList();
   }
 
-  /// Returns whether a snapshot belongs to this store's history. A restore adds a master key, so no
-  /// other store has the same set of keys.
+  /// Returns whether a snapshot belongs to this store's history, because it is old enough or has
+  /// this store's master keys. Every restore adds a master key, so no other store has the same set
+  /// of keys.
   private boolean isOwn(Snapshot snapshot, long ownMillis) {
     return snapshot.createdMillis() <= ownMillis
         || snapshot.keys().exportInUse().equals(store.keys().exportInUse());

@@ -23,8 +23,9 @@ final class CopyOrigins {
   private final Map<StoredDataId, Source> resultByStoredBytes = new HashMap<>();
   private final Set<VersionId> copiedResultIds = new HashSet<>();
 
-  /// The copied results that still exist. Unlike older copy records, an existing version says which
-  /// of the job's inputs it was made from (`Source.mark`).
+  /// The copied results that still exist. They are preferred to what a copy record says about them,
+  /// because older copy records lack `Source.mark`, which identifies the job input that a result
+  /// was made from.
   private final Map<VersionId, Source> existingResults = new HashMap<>();
 
   /// The contents of the copies that may come from a result, or from parts of files.

@@ -38,7 +38,8 @@ record CopyTrace(TraceResults results, DerivationClassifier classifier) {
                       .because("a shipped folder with the bytes of " + it.reason())));
       return;
     }
-    // A copy with the same content as its source is compared with other files separately.
+    // If the copy has the same content as its only source, only a proven derivation is passed on.
+    // Suspicion based on equal content is checked separately, for the copy itself.
     Optional<Derivation> traced =
         sources.size() == 1 && first.content().equals(copy.content())
             ? classifier.proven(first, () -> "").map(it -> it.because("a copy of " + it.reason()))

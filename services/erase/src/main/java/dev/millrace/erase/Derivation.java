@@ -31,8 +31,9 @@ record Derivation(DerivationDistance group, String reason) {
     return present.stream().reduce(Derivation::closer);
   }
 
-  /// Combines the derivations of several sources into the derivation of their product. The reason
-  /// is taken from the closest source.
+  /// Combines the derivations of several sources into the derivation of their product. The product
+  /// is `OWN` only if all sources are. With several sources that aren't all `OWN`, it is at best
+  /// `MIXED`. The reason is taken from the closest source.
   ///
   /// @param sources one entry per source, empty if the source is unrelated to the erasure
   static Optional<Derivation> ofAll(List<Optional<Derivation>> sources) {

@@ -16,7 +16,8 @@ import java.util.function.Supplier;
 /// suspicion, because many patients can have the same form or result. See `docs/design/access.md`.
 record DerivationClassifier(
     TraceResults results, CopyOrigins origins, IdenticalContentFinder identicalContent) {
-  /// Shorter results, such as a count, are often equal by chance.
+  /// The minimum size at which a job result with equal content is suspicious. Shorter results, such
+  /// as a count, are often equal by chance.
   private static final int DISTINCTIVE_RESULT_BYTES = 64;
 
   /// Returns the derivation that the records prove for a version, which may no longer exist. The

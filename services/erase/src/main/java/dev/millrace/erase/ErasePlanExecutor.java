@@ -103,7 +103,8 @@ record ErasePlanExecutor(Catalog catalog, IdSource ids) {
     }
   }
 
-  /// Deletes the job records that nothing refers to. It starts with the newest, because jobs refer
+  /// Deletes the job records that nothing refers to. The record of a job whose results were copied
+  /// is kept, unless the job read only erased files. It starts with the newest, because jobs refer
   /// to earlier jobs.
   void forget(List<TracedJob> jobs) {
     Set<JobId> copied = SourceRecords.copiedJobs(catalog::query);

@@ -39,7 +39,8 @@ final class Eraser {
   /// Limits the size of one erasure, whose findings are held in memory.
   static final int MAX_VERSIONS = 50_000;
 
-  /// Another round is needed only if the files were used during the previous round.
+  /// The maximum number of rounds of destroying and searching. Another round is needed only if the
+  /// files were used during the previous round.
   private static final int MAX_ROUNDS = 8;
 
   /// The number of records that fit into one command even if they have the longest possible names.
@@ -169,7 +170,8 @@ final class Eraser {
 
   private void remember(Round round) {
     store(round);
-    // A former name may already have a later mark.
+    // Compare with the stored list first, because a former name may already be listed there with a
+    // later cutoff time.
     ErasureMarks.of(parts, round).since(ErasedList.read(parts.catalog())).addTo(parts.catalog());
     parts.listFile().update();
   }

@@ -151,7 +151,8 @@ public final class Erasures implements AutoCloseable {
   private Erasure erase(String id, Caller caller, Erase request) {
     KeyScope target = request.target();
     requireNoMove(target);
-    // The catalog's time can be ahead of this clock.
+    // The cutoff must not be earlier than the target's newest version or move, whose timestamps
+    // come from the catalog and can be ahead of this node's clock.
     OptionalLong newestMillis =
         new UncheckedVersionLookup(parts.catalog())
             .list(target, true, Optional.empty())

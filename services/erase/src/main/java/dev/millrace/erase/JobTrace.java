@@ -73,8 +73,8 @@ record JobTrace(
     /// The table of a `--rows` job, which is traced in place of the individual inputs.
     private Optional<ObjectRef> table = Optional.empty();
 
-    /// @param names the base names of the files being erased
-    /// @param unscanned the contents that no version scan has looked for yet
+    /// @param erasedBaseNames the base names of the files being erased
+    /// @param unscannedContents the contents that no version scan has looked for yet
     Inputs(Job job, Set<String> erasedBaseNames, Set<ContentTag> unscannedContents) {
       this.unscannedContents = unscannedContents;
       this.job = job;
@@ -192,8 +192,10 @@ record JobTrace(
           .map(derivation -> derivation.because(name.toString()));
     }
 
-    /// Returns whether a named input no longer exists and its content may now belong to another
-    /// file. An S3 rename in an unversioned bucket leaves no other evidence.
+    /// Returns whether an input whose name is being erased no longer exists, and may have been
+    /// renamed to another file. The only evidence of an S3 rename in an unversioned bucket is that
+    /// the other file has the same content. This also registers the content, so that the next
+    /// version scan looks for it.
     private boolean mayBeRenamed(Source source, KeyScope name) {
       if (results.expectContent(
           source, ErasureScope.NAMED.because("a former version of " + name))) {

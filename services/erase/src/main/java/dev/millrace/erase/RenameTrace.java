@@ -79,8 +79,10 @@ final class RenameTrace {
     confirmEarlier();
   }
 
-  /// Follows a recorded rename. If the copy no longer exists, its source is treated like an earlier
-  /// version, because it may have become another file.
+  /// Follows a rename that the catalog recorded, from the copy under the new name back to its
+  /// source version. The source is related to the erased files in the same way as the copy. If the
+  /// copy no longer exists, the source is only a possible match until `confirmEarlier` confirms it,
+  /// because it may have become another file.
   private void follow(MoveRecord move, Map<VersionId, TracedVersion> existing) {
     VersionId copy = move.copy().orElseThrow();
     VersionId source = move.versions().getFirst();
@@ -102,8 +104,9 @@ final class RenameTrace {
     }
   }
 
-  /// Adds the versions that precede the source of a rename. If the file is only listed and not
-  /// destroyed, the same applies to its history.
+  /// Adds the versions that precede the source of a rename, as possible matches. They become
+  /// candidates for `confirmEarlier` only if the renamed file is certain to be one of the erased
+  /// files (`OWN`).
   private void followBack(TracedVersion source, Derivation derivation, KeyScope nextName) {
     List<VersionId> ids =
         expect(

@@ -75,7 +75,7 @@ public final class RestoredErasures {
 
   private RestoredErasures() {}
 
-  /// Returns whether a general record shows that an erasure was in progress.
+  /// Returns whether a catalog record is that of an erasure in progress.
   public static boolean isUnfinished(StoredRecord record) {
     return record.kind().equals(EraseOrder.KIND.name());
   }
@@ -86,8 +86,8 @@ public final class RestoredErasures {
   public static long apply(
       Catalog restored, ErasedList list, MasterKeys keys, IdSource ids, Clock clock) {
     ErasedList known = ErasedList.read(restored);
-    // A catalog saved in the middle of an erasure already has its marks, but still has some of its
-    // files.
+    // A catalog that was saved in the middle of an erasure already lists that erasure's files as
+    // erased, but still holds some of them. So those entries are applied again.
     long begunMillis =
         new Records(restored)
             .stream(EraseOrder.KIND, "")

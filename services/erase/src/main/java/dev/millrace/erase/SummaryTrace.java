@@ -92,8 +92,8 @@ record SummaryTrace(UncheckedVersionLookup versions, ContentStore content, Trace
                 summary.id(), derivation.because("a summary of " + derivation.reason())));
   }
 
-  /// Returns the derivation of the report version that was current when the summary was created. In
-  /// a copied folder, this can be the first version after the summary.
+  /// Returns the derivation of the report version that was current when the summary was created. If
+  /// all versions are newer than the summary, as can happen in a copied folder, the oldest is used.
   private Optional<Derivation> ofReport(StoredVersion summary, KeyScope report) {
     return versions
         .list(report, true, Optional.empty())

@@ -21,7 +21,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/// The versions and jobs that a [ErasureTrace] has found to be related to the files being erased.
+/// The versions and jobs that an [ErasureTrace] has found to be related to the files being erased.
 /// Each has a [Derivation], which says how closely it is related and why. A version is *spared* if
 /// the erasure must neither destroy it nor search further from it. A *gone* version is one that
 /// records mention but that may no longer exist.
@@ -233,8 +233,8 @@ final class TraceResults {
     return Optional.ofNullable(goneResults.get(ProducedContent.of(result)));
   }
 
-  /// Returns the versions, up to a group, that are now only mentioned in records but may still
-  /// exist in a backup.
+  /// Returns the versions that are now only mentioned in records, but may still exist in a backup.
+  /// Only those related at least as closely as `upTo` are included.
   Stream<VersionId> gone(Group upTo) {
     return knownById.entrySet().stream()
         .filter(it -> it.getValue().group().within(upTo) && !has(it.getKey()))

@@ -50,8 +50,8 @@ record TracedVersion(
     return new TracedVersion(bucket, key, id, createdMillis, content, storage, producer, other);
   }
 
-  /// Returns a derivation in this version's group, whose reason is `relation` followed by this
-  /// version's name.
+  /// Returns a derivation that is as close as this version's, and whose reason is `relation`
+  /// followed by this version's name.
   Derivation derivationTo(String relation) {
     return lead.because(relation + name());
   }

@@ -83,8 +83,9 @@ public final class RestoredAccess {
     return notes.stream().reduce((first, second) -> first + "; " + second);
   }
 
-  /// Copies the audit log's hash chain either completely or not at all. A rebuilt catalog starts a
-  /// new chain, which must not replace a longer log.
+  /// Replaces the restored audit log with that of `newest`, unless the hash chain in `newest` is
+  /// empty or shorter. A rebuilt catalog starts a new chain, which must not replace a longer log.
+  /// In that case only the records of the kind `audit` are copied, without the chain.
   private void copyAuditLog(Catalog newest) {
     long blocks = new AuditChain(new Records(newest)).length();
     if (blocks > 0 && blocks >= new AuditChain(new Records(restored)).length()) {

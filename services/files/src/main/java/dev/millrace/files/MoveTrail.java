@@ -29,8 +29,9 @@ public record MoveTrail(Catalog catalog) {
     return MoveRecord.movesFrom(catalog::query, scope).findAny().isPresent();
   }
 
-  /// Returns the current name of a version's file, following both whole-history moves and renames
-  /// by copying. Returns empty if the file hasn't moved or is deleted.
+  /// Returns the current name of the file that a version belongs to. It follows both kinds of move:
+  /// those that transferred all of a key's versions, and those done by copying the current version.
+  /// Returns empty if the file hasn't moved or is deleted.
   public Optional<KeyScope> livesAt(StoredVersion version) {
     KeyScope first = KeyScope.of(version.bucket(), version.key());
     KeyScope name = first;
@@ -64,7 +65,8 @@ public record MoveTrail(Catalog catalog) {
         .findFirst();
   }
 
-  /// Returns the current name of the history that a move transferred.
+  /// Returns the current name of the versions that the move `first` transferred, by following any
+  /// later moves.
   KeyScope destination(MoveRecord first) {
     MoveRecord last = first;
     for (var move = Optional.of(first); move.isPresent(); ) {
@@ -75,8 +77,9 @@ public record MoveTrail(Catalog catalog) {
     return last.to();
   }
 
-  /// Returns the names that entries had at a given time, for the entries that have since moved to
-  /// `name`. An entry created after that time maps to its original name.
+  /// Finds the versions and delete markers that have moved to `name` since the time `millis`, and
+  /// returns the name that each had at that time. One that was created later maps to the name under
+  /// which it was created.
   Map<VersionId, KeyScope> formerNames(KeyScope name, long millis) {
     Map<VersionId, KeyScope> names = new HashMap<>();
     Set<KeyScope> asked = new HashSet<>();

@@ -146,8 +146,9 @@ public final class NameHistories {
     List<Listed> later = history.stream().takeWhile(it -> it.createdMillis() > millis).toList();
     if (!later.isEmpty()
         && history.stream().skip(later.size()).limit(1).allMatch(Listed::deleteMarker)) {
-      // There seems to have been no file at that time, but an unrecorded gap may precede the next
-      // entry.
+      // The history shows no file at that time. But if the next version was stored before the
+      // catalog began to record gaps, an older version may have been destroyed without a trace, so
+      // report a possible gap.
       Listed next = later.getLast();
       String id = next.version().toString();
       HistoryGap below = gaps.get(id);

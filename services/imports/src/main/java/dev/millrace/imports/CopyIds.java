@@ -11,9 +11,8 @@ import java.nio.ByteBuffer;
 /// Creates and recognises the ids of imported versions. An import keeps no journal. Instead, an
 /// imported version's id identifies its original, and is committed together with the version.
 ///
-/// ```
-/// | upper half of a new id | 40-bit hash of the source version | 24-bit hash of both |
-/// ```
+/// The id consists of the upper half of a new id, a 40-bit hash of the source version (its
+/// *fingerprint*), and a 24-bit check hash of those two parts.
 final class CopyIds {
   private static final int CHECK_BITS = 24;
 
@@ -26,7 +25,8 @@ final class CopyIds {
     return id(fresh.high(), fingerprint(version));
   }
 
-  /// Whether an id has this layout. One in 16 million other ids has it by chance.
+  /// Whether an id has the layout of an imported version's id, which means that its check hash
+  /// matches. One in 16 million other ids matches by chance.
   static boolean isImported(VersionId id) {
     return id.equals(id(id.value().high(), id.value().low() >>> CHECK_BITS));
   }

@@ -166,8 +166,9 @@ final class KeyImport implements AutoCloseable {
         });
   }
 
-  /// Removes surplus copies, oldest first, so that none of them briefly becomes the current
-  /// version.
+  /// Removes surplus copies: imported versions that the source no longer lists, or that a newer
+  /// copy has superseded. They are removed oldest first, so that none of them briefly becomes the
+  /// current version.
   private void removeSurplus() {
     boolean nullReplaced =
         diff.steps()

@@ -15,6 +15,8 @@ import java.util.regex.Pattern;
 /// Works out how the source S3 server computed a version's ETag, so that an import can recompute it
 /// to verify the copy.
 final class SourceEtags {
+  /// Matches an ETag that looks like an MD5. A multipart upload appends its number of parts, as in
+  /// `…-12`.
   private static final Pattern MD5 = Pattern.compile("\\p{XDigit}{32}(?:-([1-9][0-9]{0,4}))?");
 
   private SourceEtags() {}

@@ -27,6 +27,8 @@ final class VerifiedBody extends BlockInput {
   private boolean verified;
   private volatile @Nullable MillraceException failure;
 
+  /// Wraps the download of a version.
+  ///
   /// @param progress receives the length of each block, and may throw
   VerifiedBody(SourceBody source, long sizeBytes, Expected expected, LongConsumer progress) {
     this.source = source;

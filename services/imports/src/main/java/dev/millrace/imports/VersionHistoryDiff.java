@@ -117,6 +117,10 @@ final class VersionHistoryDiff implements AutoCloseable {
     return copies.hasNext() ? copies.next() : null;
   }
 
+  /// Walks the source's history from the oldest entry, and creates a step for each. Entries are in
+  /// place for as long as each has a copy, or a stand-in marker, that is newer than the previous
+  /// one. For example, if the source has A, B, C and Millrace has A, C, then A stays, B is copied
+  /// and C is promoted.
   private void planSteps(Iterator<Pair> pairs, boolean deletedInMillrace) {
     long depth = targetCount;
     long standIns = oldestStandIns;

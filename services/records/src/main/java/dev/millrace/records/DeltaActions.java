@@ -125,7 +125,8 @@ final class DeltaActions {
     } else if (action.equals("remove")) {
       files.accept(path, State.ABSENT);
     } else {
-      // A query takes the values of partition columns from the folder names.
+      // A query takes the values of partition columns from the folder names, so a file whose path
+      // doesn't show all its partitions is unsupported.
       files.accept(
           path, partitions.stream().allMatch(("/" + path)::contains) ? added : State.UNSUPPORTED);
     }

@@ -101,7 +101,8 @@ public record DeltaTables(
     for (String key : keys) {
       if (DeltaNames.isInUsualFolder(root, key)
           || usedFolders.contains(DeltaNames.subfolder(root, key))) {
-        // A removal counts even if the rest of the log can't be used.
+        // If the log can't be used, its problem replaces the state of a live or unmentioned file. A
+        // file that the log is known to have removed stays `ABSENT`.
         statesByKey.merge(
             key,
             refusal.orElse(State.ABSENT),
@@ -175,7 +176,8 @@ public record DeltaTables(
 
   /// Passes each data file that a new log file adds or removes to `actions`.
   ///
-  /// @return false if other data files may be affected too
+  /// @return false if other data files may be affected too, as they are by a table's first commit
+  ///   (version 0) or by a change of its settings
   public boolean changes(ObjectKey logFile, BiConsumer<String, State> actions) {
     if (DeltaNames.tableOfCommit(logFile.value()).isPresent()) {
       return !logFile.value().endsWith("0".repeat(20) + ".json")

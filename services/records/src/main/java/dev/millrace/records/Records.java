@@ -74,14 +74,15 @@ public final class Records {
     if (format >= FeatureFormat.MOVES) {
       catalog.execute(new CatalogCommand.RequireFormat(format));
     } else if (catalog.query(new CatalogQuery.CountJobs(Optional.empty())).isEmpty()) {
-      // Masters of release 0.3 don't have `RequireFormat`, but they reject `IndexJobs` before
-      // format 9.
+      // Masters of release 0.3 don't have `RequireFormat`. They do reject `IndexJobs` before format
+      // 9, so that command serves as the test.
       catalog.execute(new CatalogCommand.IndexJobs());
     }
     knownFormat.accumulateAndGet(format, Math::max);
   }
 
-  /// Whether [#requireFormat] passes.
+  /// Whether the cluster has been upgraded to this data format version, so that [#requireFormat]
+  /// passes.
   public boolean inForce(int format) {
     return Failures.tolerating(ErrorCode.UNSUPPORTED, () -> requireFormat(format));
   }

@@ -220,7 +220,8 @@ record ChangedFileQueuer(
         : Stream.of(TrackedFile.of(key));
   }
 
-  /// Queues files, after following any moves of those that the ledger already has.
+  /// Queues files. If a file that the ledger already has was moved, its output and its record are
+  /// moved first.
   ///
   /// @param files the records to store for files that aren't in the ledger yet
   private void queue(List<TrackedFile> files) {

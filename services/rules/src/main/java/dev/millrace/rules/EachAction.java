@@ -143,8 +143,8 @@ record EachAction(RuleParts parts, RuleScope scope, Caller owner, JobRequest pat
     }
     Optional<String> version =
         current.flatMap(found -> ObjectRef.of(found).version()).map(String::valueOf);
-    // Earlier releases killed background processes, so the outputs of such a command are checked
-    // again.
+    // Earlier releases killed a command's background processes. The suffix changes this value after
+    // the upgrade, so that the outputs of a command that starts such processes are checked again.
     return pattern.program() instanceof Program.Executable command
             && BackgroundProcesses.usesBackgroundSyntax(command)
             && parts.records().inForce(FeatureFormat.RELEASE_06)

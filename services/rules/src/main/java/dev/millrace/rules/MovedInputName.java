@@ -9,8 +9,9 @@ import java.util.Comparator;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// The new name of a rule's input file that was moved, with its whole history, since the rule last
-/// saw it.
+/// The new name of an automation rule's input file that was moved since the rule last saw it. Only
+/// moves that take all of a file's versions count, as opposed to renames that copy just the current
+/// version.
 ///
 /// @param sinceMillis when the version was stored or got this name; the new value for
 ///   [TrackedFile#seenMillis]
@@ -35,8 +36,11 @@ record MovedInputName(KeyScope name, Optional<Long> sinceMillis) {
   }
 
   /// Finds the new name when the version that the rule last saw has been replaced or destroyed, so
-  /// that its id can't be followed. The moves are followed by time instead: any move away from the
-  /// name after the version had it must have taken this file.
+  /// that its id can't be followed. The moves are followed by time instead, starting with the first
+  /// move away from the old name after that version arrived there.
+  ///
+  /// For example, the rule saw `a.csv` at 10:00. The file was overwritten at 10:05, moved to
+  /// `b.csv` at 10:10, and moved on to `c.csv` at 10:20. The new name is `c.csv`.
   private static MovedInputName followByTime(
       RuleParts parts, KeyScope old, VersionId version, long seenMillis) {
     long sinceMillis =

@@ -215,8 +215,9 @@ final class OutputMoves {
                 .stream());
   }
 
-  /// Finds the output that was produced from one of `inputs`, and returns its rename. Either name
-  /// gets a number if the usual name in `places` is taken.
+  /// Finds the output that was produced from one of `inputs`, and returns its rename. `places`
+  /// holds the output's default old and new locations. The output may be at a numbered variant of
+  /// the old location, and gets a numbered variant of the new one if that is taken.
   private Optional<Renamed> find(Renamed places, Set<VersionId> inputs) {
     return numbered(places.from())
         .takeWhile(place -> place.equals(places.from()) || !versions.isVacant(place))

@@ -51,6 +51,8 @@ public final class RuleAdmin {
   private final RuleViews views;
   private final ContendedUpdates updates = new ContendedUpdates();
 
+  /// Creates the handler of the rule operations.
+  ///
   /// @param accountIds looks up an account's id by name
   public RuleAdmin(
       RuleParts parts,

@@ -29,9 +29,9 @@ import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
 /// Submits jobs for the files that a rule (a folder automation) has queued, and records their
-/// outcomes in the rule's ledger, which holds the state of each input file. A job's id is committed
-/// together with its files before the job is submitted, so a process that takes over submits the
-/// same job. Not thread-safe.
+/// outcomes in the rule's `TrackedFileStore`, which holds the state of each input file. A job's id
+/// is committed together with its files before the job is submitted, so a process that takes over
+/// submits the same job. Not thread-safe.
 record RuleDispatcher(
     RuleParts parts,
     StoredRule rule,
@@ -186,7 +186,8 @@ record RuleDispatcher(
       if (next.isEmpty()) {
         return;
       }
-      // If the program no longer exists, this blocks the rule instead of failing its files.
+      // Called only for its failure: if the program no longer exists, the rule is blocked here,
+      // instead of its files failing later.
       var _ = ownership.areFolders();
       List<Plan> plans = new RulePlanner(parts, rule, trackedFiles, action, ownership).plan(next);
       List<TrackedFile> moved =

@@ -55,7 +55,8 @@ public record RuleParts(
     Supplier<Moves> mover,
     IdSource ids,
     Clock clock) {
-  /// Concurrent queries share one round trip among the masters.
+  /// How many catalog lookups run concurrently. Concurrent queries share one round trip among the
+  /// masters.
   private static final int LOOKUPS_AT_ONCE = 32;
 
   static <T, R> List<R> lookUpConcurrently(Collection<T> things, Function<T, R> query) {

@@ -146,8 +146,8 @@ record RulePlanner(
   }
 
   /// Returns whether a file's record matches the rule's `--each-version` setting, which an edit may
-  /// have changed. With that setting the rule has one record per version, and otherwise one per
-  /// file.
+  /// have changed. With that setting the rule has one record per version, except for a file whose
+  /// key can't be combined with a version id. Otherwise it has one record per file.
   private boolean matchesVersionMode(TrackedFile file) {
     return rule.options().eachVersion()
         ? file.versionOf().isPresent()

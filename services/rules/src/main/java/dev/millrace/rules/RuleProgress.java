@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 /// The progress of a rule (a folder automation). It is stored under the rule's id, and replaced by
 /// every commit of the [TrackedFileStore], which holds the state of each input file.
 ///
-/// @param writer identifies the ledger instance that wrote this record
+/// @param writer identifies the `TrackedFileStore` instance that wrote this record
 /// @param counts the number of files in each state, by state name
 /// @param outcomes a counter that increases whenever a file enters or leaves the done or failed
 ///   state. The rule's summary files are rewritten when it changes

@@ -158,7 +158,7 @@ public record RuleRecords(Records records) {
       Records.retry(() -> {
         var trackedFiles = new TrackedFileStore(records, rule, ids);
         // Mark the summary as out of date. An erased recording that was moved out of the rule's
-        // folder has no record in the ledger, but still has a row in the summary.
+        // folder is no longer tracked, but still has a row in the summary.
         RuleProgress progress =
             trackedFiles
                 .progress()

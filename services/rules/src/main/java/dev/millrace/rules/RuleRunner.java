@@ -77,8 +77,8 @@ public final class RuleRunner {
 
   private void step(StoredRule rule) {
     TrackedFileStore trackedFiles = parts.trackedFiles(rule);
-    // If the rule is edited from now on, the ledger's commits will fail. This check catches an edit
-    // made before the ledger was opened.
+    // If the rule is edited from now on, the commits of `trackedFiles` will fail. This check
+    // catches an edit made before `trackedFiles` was created.
     if (!parts
         .records()
         .get(StoredRule.KIND, rule.name())

@@ -31,9 +31,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/// The rule action that runs one query over all of a rule's files. Individual files have no job or
-/// output. A file is done as soon as the rule has seen it, and [SummaryWriter] calls [#write] after
-/// each change.
+/// The action of a rule (a folder automation) that runs one query over all of the rule's files, and
+/// stores the result as a single *summary* file. Individual files have no job or output. A file is
+/// done as soon as the rule has seen it, and [SummaryWriter] calls [#write] after each change.
 ///
 /// @param each the action that would run the same query on each file
 record SummaryAction(EachAction each) implements RuleAction {

@@ -22,9 +22,9 @@ import java.util.stream.Stream;
 /// the rule's overall progress. It also indexes files by their *companions*, which are the other
 /// files that a job needs together with an input.
 ///
-/// A commit fails with `PRECONDITION_FAILED` if another ledger instance has committed since this
-/// one was opened. Any number of processes may therefore work on a rule at once, and none acts on
-/// an outdated view. Several threads may read, but only one may commit.
+/// A commit fails with `PRECONDITION_FAILED` if another instance of this class has committed to the
+/// same rule since this one was opened. Any number of processes may therefore work on a rule at
+/// once, and none acts on an outdated view. Several threads may read, but only one may commit.
 final class TrackedFileStore {
   /// An index entry that points from a companion to the file that needs it.
   record Dependent(ObjectKey key) {}

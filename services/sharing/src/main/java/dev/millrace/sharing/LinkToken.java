@@ -27,6 +27,8 @@ final class LinkToken {
 
   private final String text;
 
+  /// Wraps the text of a token without validating it.
+  ///
   /// @param text the token as a visitor sent it
   LinkToken(String text) {
     this.text = text;

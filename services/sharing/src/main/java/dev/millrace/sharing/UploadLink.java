@@ -228,6 +228,8 @@ record UploadLink(
     return firstOwnOrUnused(top, upload, claimed) + folder.substring(top.length());
   }
 
+  /// Returns the first of `top` and its numbered variants that this upload has already claimed, or
+  /// that is neither claimed nor in use.
   private String firstOwnOrUnused(String top, String upload, UploadVisitors known) {
     var versions = new UncheckedVersionLookup(links.parts().catalog());
     for (int number = 1; ; number++) {

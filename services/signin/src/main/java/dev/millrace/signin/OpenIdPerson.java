@@ -34,8 +34,8 @@ public record OpenIdPerson(
           "sign-in: you are in so many groups that the provider has left them out: ask an administrator to let it send only the groups that are assigned to Millrace");
     }
     List<String> subjects = new ArrayList<>(List.of(claims.text("sub")));
-    // Entra ID gives each application another `sub`. An `oid` is unique within a tenant, and the
-    // issuer names the tenant.
+    // Entra ID gives each application a different `sub` for the same person, so use `oid` as well.
+    // An `oid` is unique within a tenant, and the issuer names the tenant.
     if (!claims.text("oid").isEmpty()
         && !claims.text("tid").isEmpty()
         && (issuer + "/").contains("/" + claims.text("tid") + "/")) {

@@ -247,8 +247,11 @@ public final class OpenIdProvider {
             .map(it -> person(withUserInfo(idToken(it), it))));
   }
 
-  /// Tells whether an ambiguous error is about the token, and not about a wrong or missing secret.
-  /// A made-up code can't show that at a provider that checks the code before the client.
+  /// Whether an ambiguous error is about the refresh token, rather than a wrong or missing client
+  /// secret. A confidential client repeats the request with a wrong secret, and expects a different
+  /// error. A client without a secret sends a made-up token, and expects the same error.
+  /// `verifyClientCredentials` alone can't decide this at a provider that checks the code before
+  /// the client.
   private boolean isAboutToken(Response reply, String token) {
     return settings.has(SignInKey.OIDC_CLIENT_SECRET)
         ? differs(reply, post(TOKEN_ENDPOINT, refreshForm(token), DUMMY_VALUE))
@@ -347,8 +350,8 @@ public final class OpenIdProvider {
           metadata.get(METADATA_MAX_AGE).texts("token_endpoint_auth_methods_supported");
       if (methods.isEmpty() || methods.contains("client_secret_basic")) {
         String pair = URLEncoder.encode(clientId, UTF_8) + ":" + URLEncoder.encode(secret, UTF_8);
-        // Okta treats a client id in the form as a second credential. RFC 8628 includes it in the
-        // device request.
+        // Remove the client id from token requests, because Okta treats it as a second credential.
+        // It stays in the device request, as RFC 8628 specifies.
         if (endpoint.equals(TOKEN_ENDPOINT)) {
           form.remove("client_id");
         }

@@ -20,9 +20,10 @@ import java.util.random.RandomGenerator;
 /// free space, so that disks of different sizes fill up together. Nodes that the caller wants to
 /// avoid always come last.
 ///
-/// Each node draws the number `u^(1/room)`, with `u` uniform in (0, 1). Sorting by these numbers
-/// gives a weighted sample without replacement (Efraimidis and Spirakis, *Weighted random sampling
-/// with a reservoir*, 2006). The best node of each domain is taken first, and then the rest.
+/// Each node draws the number `u^(1/w)`, where `w` is its free space and `u` is uniform in (0, 1).
+/// Sorting by these numbers gives a weighted sample without replacement (Efraimidis and Spirakis,
+/// *Weighted random sampling with a reservoir*, 2006). The best node of each domain is taken first,
+/// and then the rest.
 ///
 /// For example, with nodes a1 and a2 in domain a, and b1 in domain b, `replicated(2)` uses b1 and
 /// either a1 or a2, and `replicated(3)` uses all three.

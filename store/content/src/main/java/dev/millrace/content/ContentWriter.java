@@ -29,6 +29,6 @@ public interface ContentWriter {
 
   /// The result of a finished write.
   ///
-  /// @param md5 the MD5 in hexadecimal, if the write order requested it
+  /// @param md5 the MD5 in hexadecimal, if the `VersionWriteSpec` requested it
   record Written(long sizeBytes, Optional<String> md5, Content content) {}
 }

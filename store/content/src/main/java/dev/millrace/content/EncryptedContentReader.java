@@ -25,8 +25,7 @@ import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /// Reads and decrypts a version's content. Content consists of chunks (extents), which are
-/// encrypted in fixed-size frames. It is fetched in *pieces* of up to eight frames. In this class,
-/// "sealed" means encrypted, and to "open" means to decrypt.
+/// encrypted in fixed-size frames. It is fetched in *pieces* of up to eight frames.
 ///
 /// When writing to a sink, it starts to read ahead once a fetch turns out to be slow, because of a
 /// disk or the network. A long transfer reads ahead from the start. While memory is plentiful, the
@@ -223,7 +222,7 @@ final class EncryptedContentReader implements ContentReader {
     }
 
     /// Writes the piece to the sink. If it fails authentication, it is read again, trying every
-    /// member.
+    /// node that stores the chunk.
     void writeTo(OutputStream sink) {
       Optional<MillraceException> failure = outcome.await();
       if (failure.isPresent()) {
@@ -320,8 +319,8 @@ final class EncryptedContentReader implements ContentReader {
     }
   }
 
-  /// Reads a piece, trying every member if necessary. Failures are reworded for users, who know
-  /// nothing about chunks.
+  /// Reads a piece, trying every node that stores its chunk if necessary. Failures are reworded for
+  /// users, who know nothing about chunks.
   private void read(Piece piece, byte[] encrypted, ChunkReads.FrameConsumer consumer) {
     try {
       reads.read(new ChunkReads.ReadRequest(piece.run(), encrypted, consumer, tally));

@@ -42,8 +42,9 @@ final class InFlightChunks {
     this.overNetwork = replicaWriter.nodes().isCluster();
   }
 
-  /// Whether the network link might sit idle unless the next chunk is sent while it is still being
-  /// filled.
+  /// Whether the writer should start sending its next chunk while it is still filling it. This is
+  /// so in a cluster when few chunks are in flight, because the network link might otherwise sit
+  /// idle.
   boolean wantsEarlyChunk() {
     lock.lock();
     try {

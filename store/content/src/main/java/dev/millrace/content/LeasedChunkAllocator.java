@@ -134,6 +134,9 @@ final class LeasedChunkAllocator implements ChunkAllocator {
     return lease;
   }
 
+  /// Whether the next chunk can use the same lease: it hasn't expired, and no member is
+  /// unresponsive or to be avoided. A volume that is entirely on this node is never kept, so that
+  /// chunks rotate over the disks.
   private boolean canKeepLease(VolumeLease held, Set<NodeId> avoid) {
     return !parts.nodes().allHere(held.volume())
         && Clock.system().nanoTime() - held.untilNanos() < 0

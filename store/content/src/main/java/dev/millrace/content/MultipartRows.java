@@ -183,7 +183,7 @@ public final class MultipartRows {
   public Page<ObjectStore.ListedUpload> list(
       long bucketId, String prefix, Optional<ListRequest.Cursor> after, int limit) {
     String bucket = bucketId + "/";
-    // No id sorts after "~".
+    // A cursor without a version skips all uploads of its key, because "~" sorts after every id.
     Optional<String> from =
         after.map(
             at -> bucket + at.key() + "\0" + at.version().map(VersionId::toString).orElse("~"));
@@ -205,8 +205,9 @@ public final class MultipartRows {
 
   /// Removes the uploads of deleted buckets, and then all parts whose upload has no record.
   public void sweep() {
-    // Read the parts, then the records, then the buckets. In this order, anything missing from a
-    // later read is gone for good.
+    // Read the parts, then the records, then the buckets, which is the reverse of the order in
+    // which they are created. Anything missing from a later read has therefore been deleted, and
+    // isn't just about to appear.
     Set<String> folders = new HashSet<>();
     eachPage(FOLDER + "/", "/", page -> folders.addAll(page.commonPrefixes()));
     Optional<String> after = Optional.empty();

@@ -80,7 +80,7 @@ final class PresenceCheck {
   /// @param failures receives the error code of each member that fails
   private Optional<ChunkInfo> findOnce(
       ChunkId chunk, RetryPolicy retries, Consumer<ErrorCode> failures) {
-    // Repair may have moved the volume since its row was read.
+    // Repair may have moved the volume since its catalog record was cached.
     return statOnMembers(rows.volume(chunk.volume()), chunk, retries.timeoutNanos(), failures)
         .or(() ->
             statOnMembers(rows.refresh(chunk.volume()), chunk, retries.timeoutNanos(), failures));

@@ -39,7 +39,8 @@ import org.slf4j.LoggerFactory;
 
 /// Copies and moves versions while honouring the target bucket's storage policy. The new version
 /// shares the source's chunks if they have enough replicas that a put to the target bucket would be
-/// acknowledged. Otherwise, the bytes are rewritten. Thread-safe.
+/// acknowledged, even with fewer copies than the policy asks for (a `Shortfall`). Otherwise, the
+/// bytes are rewritten. Thread-safe.
 final class VersionCopies {
   private static final Logger LOG = LoggerFactory.getLogger(VersionCopies.class);
 

@@ -41,6 +41,8 @@ final class FileHandles {
     private final long generation;
     private volatile boolean hasWritten;
 
+    /// Creates a handle.
+    ///
     /// @param generation identifies the file version that this handle writes to, as returned by
     ///   [OpenFile#addWriter]
     Writing(OpenFile file, LocalNames local, long generation) {

@@ -32,7 +32,8 @@ final class FolderTimes {
   /// The base time of a folder that contains only folders.
   private static final Instant WITHOUT_FILES = Instant.parse("2000-01-01T00:00:00Z");
 
-  /// The range of the offset that the names add to a derived time.
+  /// The largest amount by which `derive` shifts a folder's time back, depending on the names in
+  /// it.
   private static final Duration NAMES_OFFSET = Duration.ofSeconds(5);
 
   /// What a listing found.

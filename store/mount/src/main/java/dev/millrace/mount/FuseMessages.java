@@ -86,7 +86,8 @@ final class FuseMessages {
     out.putInt(owner.user()).putInt(owner.group()).putInt(0).putInt(PREFERRED_IO_BYTES).putInt(0);
   }
 
-  /// Returns false, and writes nothing, if the entry doesn't fit.
+  /// Writes `fuse_dirent`, one entry of a folder listing. Returns false, and writes nothing, if the
+  /// entry doesn't fit.
   ///
   /// @param nextOffset the offset at which the listing continues after this entry
   static boolean dirent(

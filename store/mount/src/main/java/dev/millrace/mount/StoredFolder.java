@@ -49,7 +49,7 @@ final class StoredFolder {
   /// The number of keys that one lookup lists. Few other keys sort between `a` and `a/`.
   private static final int LOOKUP_ENTRIES = 8;
 
-  /// A put is repeated when its gateway fails.
+  /// The number of attempts for a put, which is retried if its gateway fails.
   private static final int PUT_ATTEMPTS = 2;
 
   /// A deliberately wrong MD5, with which `requireWritable` makes a put fail.

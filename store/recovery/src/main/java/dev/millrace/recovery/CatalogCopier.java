@@ -79,8 +79,8 @@ public final class CatalogCopier {
   private static final int REMOVALS_AT_ONCE = 32;
 
   /// Once this many log bytes have accumulated, they are copied without waiting for the interval.
-  /// It is far less than the amount at which the log purges old entries; otherwise, each copy would
-  /// have to be a full checkpoint.
+  /// This is far less than the size at which the log purges old entries. If entries were purged
+  /// before being copied, each copy would have to be a full checkpoint.
   private static final long EXPEDITE_BYTES = 16 * ByteUnits.MIB;
 
   /// The interval for an expedited copy. It is far shorter than the minute for which chunks are

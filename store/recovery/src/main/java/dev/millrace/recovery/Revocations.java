@@ -7,11 +7,11 @@ import java.util.Optional;
 /// access that has been revoked since.
 @FunctionalInterface
 public interface Revocations {
-  /// Applies the revocations to `next`, and returns a message for the operator if there is anything
-  /// to report.
+  /// Applies the revocations to the restored catalog, and returns a message for the operator if
+  /// there is anything to report.
   ///
   /// @param next the restored catalog
-  /// @param newest a catalog that has every acknowledged change. If it is empty, the most recent
+  /// @param newest a catalog that has every acknowledged change. If there is none, the most recent
   ///   revocations are unknown
   Optional<String> keep(Catalog next, Optional<Catalog> newest);
 }

@@ -33,9 +33,9 @@ import java.util.function.Supplier;
 /// Serves the leader's volume commands (*orders*) on this node's disks. A fencing token is used to
 /// reject orders from a leader that has been replaced. Thread-safe.
 final class VolumeOrders implements Registration {
-  /// The maximum number of concurrent orders; further orders fail with BUSY. A peer may have 64
-  /// outstanding requests, so orders that are stuck on a hung disk still leave capacity for the
-  /// leader's other messages.
+  /// The maximum number of concurrent orders; further orders fail with BUSY. This is below the 64
+  /// requests that a peer may have outstanding, so that orders that are stuck on a hung disk still
+  /// leave capacity for the leader's other messages.
   private static final int MAX_ORDERS = 48;
 
   /// The limit for each disk on a node with several disks, so that a hung disk can't use up all the

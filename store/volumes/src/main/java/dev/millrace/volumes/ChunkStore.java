@@ -34,9 +34,10 @@ import org.jspecify.annotations.Nullable;
 /// once the store is reopened, but it is never partly applied.
 public interface ChunkStore extends AutoCloseable {
   /// Moves a volume to a new epoch, creating the volume if necessary. The epoch is a number that
-  /// the leader raises to shut out writers with outdated information. If the new epoch is open, the
-  /// volume then accepts only writes that carry it; otherwise it accepts none. Returns once the
-  /// change is durable and all previously admitted writes have finished.
+  /// the leader raises to shut out writers with outdated information, plus a flag that says whether
+  /// the volume is open for writing. An open volume then accepts only writes that carry the new
+  /// number, and a closed volume accepts none. Returns once the change is durable and all
+  /// previously admitted writes have finished.
   void enter(VolumeId volume, VolumeEpoch epoch);
 
   /// Durably stores a chunk in its volume, which must be open in the given epoch. Storing the same

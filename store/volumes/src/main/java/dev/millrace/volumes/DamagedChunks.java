@@ -17,7 +17,7 @@ final class DamagedChunks {
   private final DiskVolume volume;
   private final Set<Long> damagedIds = ConcurrentHashMap.newKeySet();
 
-  /// The number of times that damage was found but couldn't be recorded in `locals`.
+  /// The number of times that damage was found but couldn't be recorded in `damagedIds`.
   private final AtomicLong unnoted = new AtomicLong();
 
   DamagedChunks(DiskVolume volume) {

@@ -62,7 +62,7 @@ final class DiskLatencyTracker {
     return delay.compareTo(SLOW_THRESHOLD) > 0;
   }
 
-  /// Whether an operation in progress has been running for longer than `SLOW`.
+  /// Whether an operation in progress has been running for longer than `SLOW_THRESHOLD`.
   boolean isHung() {
     return isSlow(oldest());
   }

@@ -33,19 +33,19 @@ final class ExtentTracker {
   }
 
   /// The extents that are being written. Null instead of empty to save memory, because a node has a
-  /// ledger for each segment.
+  /// tracker for each segment.
   private @Nullable ArrayDeque<Extent> inFlight;
 
   private long durableThrough;
   private long tail;
 
-  /// Creates a ledger for a file that is durable up to `tail`.
+  /// Creates a tracker for a file that is durable up to `tail`.
   ExtentTracker(long tail) {
     this.tail = tail;
     this.durableThrough = tail;
   }
 
-  /// Resets the ledger to a file that is durable up to `durableTail`. No extent may be in flight.
+  /// Resets the tracker to a file that is durable up to `durableTail`. No extent may be in flight.
   void restart(long durableTail) {
     Check.that(idle(), "extents in flight from %d", writtenThrough());
     tail = durableTail;

@@ -40,6 +40,8 @@ final class SegmentRecovery {
   private long tail;
   private long markEnd;
 
+  /// Prepares the recovery of a segment file of `size` bytes.
+  ///
   /// @param onAccepted receives each accepted record, in file order
   SegmentRecovery(
       DiskVolume volume, Segment segment, long size, Consumer<RecordHeader> onAccepted) {

@@ -58,8 +58,8 @@ final class StoreBudget {
         Runtime.getRuntime().maxMemory() / 2);
   }
 
-  /// Returns one disk's share of `changes`. Each disk saves its own indexes, so that a hung disk
-  /// doesn't block the others.
+  /// Returns one disk's share of `saveThreshold`. Each disk saves its own indexes, so that a hung
+  /// disk doesn't block the others.
   int saveThresholdPerDisk() {
     return Math.max(1, saveThreshold / Math.max(1, disks.get()));
   }

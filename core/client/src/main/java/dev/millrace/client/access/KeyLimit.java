@@ -30,7 +30,8 @@ public record KeyLimit(Optional<BucketName> bucket, String prefix, Set<Right> ri
   /// Parses a restriction from user input. Returns empty if both arguments are absent.
   ///
   /// @param place `BUCKET` or `BUCKET/PREFIX`
-  /// @param rights as for [Right#parseAll]. If all four permissions are given, `share` is dropped
+  /// @param rights a list such as `read,write`, or `all`. If all four permissions are given,
+  ///   `share` is dropped
   public static Optional<KeyLimit> parse(Optional<String> place, Optional<String> rights) {
     Set<Right> named = Right.parseAll(rights.orElse("all"));
     if (named.size() == Right.values().length) {

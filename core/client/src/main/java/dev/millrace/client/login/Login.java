@@ -38,7 +38,8 @@ public record Login(URI server, String user, BearerToken token) {
     String path = parts.length > 1 ? parts[1] : "";
     String authority = typed.replaceFirst("^https?://", "");
     String port = authority.matches(".*:\\d+") || !authority.equals(typed) ? "" : ":" + USUAL_PORT;
-    // The error message doesn't repeat the address, which may contain a password.
+    // Keep the typed scheme only for a loopback address, and use HTTPS otherwise. The error message
+    // doesn't repeat the address, which may contain a password.
     Url url =
         Url.parse(typed + path)
             .filter(it -> Hosts.isLoopback(it.host()))

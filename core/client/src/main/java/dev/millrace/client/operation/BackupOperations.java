@@ -245,7 +245,8 @@ public final class BackupOperations {
 
   /// A restored store that is paused until an administrator confirms the restore.
   ///
-  /// @param filled false while a cluster's files still have to be copied from the target
+  /// @param filled whether the files have been copied back from the target. It is false while a
+  ///   cluster still has to do that
   /// @param suspended the first 1,000 accounts and buckets whose access is disabled
   public record PausedStore(
       String target,
@@ -269,7 +270,7 @@ public final class BackupOperations {
   ///
   /// @param versions the number of versions of users' files, excluding delete markers
   /// @param missingChunks the chunks that the store could not read, plus any parts that the target
-  ///   has since lost, as of its last task
+  ///   had lost when the last backup task ran on it
   public record SnapshotSummary(
       String id,
       String target,

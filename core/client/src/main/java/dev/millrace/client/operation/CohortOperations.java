@@ -8,8 +8,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /// Operations that return the key statistics of many analyses of patient-monitor recordings, so
-/// that a cohort can be compared. The statistics are those in the exported `cohort.csv`. A *sign*
-/// is a vital sign, such as heart rate.
+/// that a cohort can be compared. The statistics are those in the exported `cohort.csv`. In the
+/// names below, a *sign* is a vital sign, such as heart rate.
 public final class CohortOperations {
   /// The maximum number of analysis results that one call can summarise.
   public static final int MOST_RESULTS = 1000;

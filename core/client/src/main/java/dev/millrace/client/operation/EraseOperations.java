@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Optional;
 
 /// Operations that permanently erase files, together with everything that Millrace has derived from
-/// them.
+/// them. The *named files* are those that the request asks to erase.
 public final class EraseOperations {
   /// How closely an item is related to the files being erased. An erasure destroys all groups up to
   /// a chosen one.
@@ -78,18 +78,22 @@ public final class EraseOperations {
     }
   }
 
-  /// Something that an erasure can't remove.
+  /// Data that is left over after an erasure, because the erasure can't remove it.
   ///
-  /// @param kind `locked`, `excepted`, `moved`, `uncompared`, `untraced`, `cache`, `disks`,
-  ///   `catalog`, `backup` or `audit`
-  /// @param untilMillis how long it will remain. It is absent if `what` explains this, or no end is
-  ///   known
+  /// @param kind `locked` (under an object lock), `excepted` (excluded by the request), `moved`
+  ///   (moved away from the erased name), `uncompared` (couldn't be read to compare its content),
+  ///   `untraced` (may come from the named files or from others), or the place where data remains:
+  ///   `cache`, `disks`, `workers`, `catalog`, `backup` or `audit`
+  /// @param what a description for the user
+  /// @param untilMillis the time until which the data will remain. It is absent if no such time is
+  ///   known, in which case `what` may say how to remove the data
   public record Remain(String kind, String what, Optional<Long> untilMillis) {}
 
   /// What an erasure did, or would do in a dry run.
   ///
   /// @param items the items that are destroyed
   /// @param apart the items that are kept because their group was not requested
+  /// @param remains the leftover data that the erasure can't remove
   /// @param complete whether a final search found nothing that can still be read. Always false for
   ///   a dry run
   public record Erasure(
@@ -125,7 +129,9 @@ public final class EraseOperations {
           Answer.class,
           "Erases files along with their copies, results, analyses and links, or previews the erasure");
 
-  /// Identifies the table that supplied the rows of a job that runs a command once per row.
+  /// Identifies the table that supplied the rows of a job that runs a command once per row
+  /// (`--rows`). The client sends it with `NOTE_ROWS`, so that erasing the table also finds the
+  /// job's results.
   ///
   /// @param stored the stored table, or absent for a local file, which is identified by its size
   ///   and MD5

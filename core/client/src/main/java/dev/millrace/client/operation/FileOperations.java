@@ -23,7 +23,7 @@ public final class FileOperations {
   ///   the fewest
   /// @param wanted the number that the bucket's policy requires. A file of up to 4 KiB instead has
   ///   one copy on each master
-  /// @param holders empty outside a cluster
+  /// @param holders the machines that store the file; empty outside a cluster
   /// @param needed the number required for a read: 1, or more if `copies` and `wanted` count
   ///   erasure-coded shards
   /// @param popularity absent unless the file was recently downloaded through a link

@@ -42,7 +42,8 @@ public final class FindOperations {
       this(words, in, kind, sinceMillis, beforeMillis, after, limit, Optional.empty());
     }
 
-    /// Returns the request for another step of the same search.
+    /// Returns the request for another step of the same search, which starts at the cursor `from`
+    /// and has the limit `most`.
     public Find step(Optional<String> from, int most) {
       return new Find(words, in, kind, sinceMillis, beforeMillis, from, most, deleted);
     }

@@ -27,8 +27,8 @@ public final class HistoryOperations {
   /// audit log doesn't record are omitted.
   public record Authors(Map<String, String> byVersion) {}
 
-  /// Asks which keys under `prefix` have had a file, together with its versions, moved in or out
-  /// since `sinceMillis`.
+  /// Asks for the keys under `prefix` that a file has been moved to or from, together with its
+  /// versions, since `sinceMillis`.
   ///
   /// @param arrivals true for the keys that files were moved to, and false for the keys that they
   ///   were moved from

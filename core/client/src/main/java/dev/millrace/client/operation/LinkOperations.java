@@ -253,8 +253,8 @@ public final class LinkOperations {
   public record ChangeLink(
       String id, Optional<Long> lifeMillis, Optional<Long> limit, Optional<String> password) {}
 
-  /// An upload link's total limits, and how much of them is used. An upload counts as soon as it
-  /// starts.
+  /// An upload link's limits (`mostFiles` and `mostBytes`), and how much has been uploaded so far
+  /// (`files` and `bytes`). An upload counts as soon as it starts.
   public record Allowance(long mostFiles, long mostBytes, long files, long bytes) {}
 
   /// A request for an upload link. Requires the write and share permissions. `lifeMillis` and

@@ -115,7 +115,8 @@ public final class MoveOperations {
     /// The subject for grants and policy statements.
     public static final String RIGHT = "right";
 
-    /// Whether the caller can avoid this effect by setting [Request#leaveRights].
+    /// Whether this effect is a permission moving with the files, which the caller can avoid by
+    /// setting [Request#leaveRights].
     public boolean optional() {
       return subject.equals(RIGHT) && outcome == Outcome.FOLLOWS;
     }

@@ -84,7 +84,7 @@ public final class RecordJson {
   }
 
   private static <T> void parseWith(SimpleModule module, Class<T> type, Function<String, T> parse) {
-    // FromStringDeserializer would trim a key.
+    // Avoid Jackson's FromStringDeserializer, which would trim the spaces around an object key.
     module.addDeserializer(
         type,
         new JsonDeserializer<T>() {
@@ -167,8 +167,8 @@ public final class RecordJson {
     }
   }
 
-  /// Jackson's own messages are not passed on, because they quote the input, which may be a
-  /// password.
+  /// Converts a parse failure to an error that names the field. Jackson's own messages are not
+  /// passed on, because they quote the input, which may be a password.
   private static MillraceException invalid(IOException e) {
     if (e.getCause() instanceof MillraceException refusal) {
       return refusal;

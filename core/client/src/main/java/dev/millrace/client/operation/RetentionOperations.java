@@ -19,8 +19,8 @@ public final class RetentionOperations {
   /// How long a version is kept, and why.
   ///
   /// @param keptUntilMillis absent if it is kept forever
-  /// @param requests the number of downloads, which are counted only where they extend the
-  ///   version's life
+  /// @param requests the number of downloads, which are counted only in buckets where each download
+  ///   extends the version's life
   /// @param reason a short explanation for display
   /// @param lifecycle present when a lifecycle rule determines `keptUntilMillis`. Neither downloads
   ///   nor [#KEEP_VERSION] can postpone that date

@@ -63,6 +63,7 @@ public final class VolunteerOperations {
   public record Invitation(
       String name, String token, String url, Optional<String> fingerprint, String command) {}
 
+  /// A request to allow or forbid volunteers to process the files of a bucket.
   public record Allowance(BucketName bucket, boolean allowed) {}
 
   public static final Operation<Name, Invitation> ADD_VOLUNTEER =

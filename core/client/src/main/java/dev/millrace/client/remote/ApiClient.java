@@ -170,8 +170,8 @@ final class ApiClient implements NodeDispatcher {
   }
 
   /// Requests an object's content. A node on this machine can write the content directly into a
-  /// local file (a shared file). It therefore waits for [Reply#name] to supply that file before it
-  /// sends anything, unless it rejects the request.
+  /// local file, instead of sending it. Unless such a node rejects the request, it first only
+  /// describes the version, and waits for [Reply#name] to supply the file.
   ///
   /// @param shared false to have the content sent immediately, even by a node on this machine
   Reply download(Call call, boolean shared) {
@@ -388,7 +388,8 @@ final class ApiClient implements NodeDispatcher {
   static MillraceException unreached(String address, IOException e) {
     for (Throwable cause = e; cause != null; cause = cause.getCause()) {
       if (cause instanceof MillraceException refusal) {
-        // Nothing was sent to a server whose certificate was refused, so another may get the call.
+        // Mark the failure as `NotConnected`. Nothing was sent to a server whose certificate was
+        // refused, so the call can safely go to another server.
         return refusal.code() == ErrorCode.ACCESS_DENIED
             ? new MillraceException(
                 refusal.code(), String.valueOf(refusal.getMessage()), new NotConnected(e))

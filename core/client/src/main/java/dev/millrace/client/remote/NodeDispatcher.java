@@ -20,7 +20,7 @@ interface NodeDispatcher extends AutoCloseable {
     return true;
   }
 
-  /// Returns a dispatch for calls that concern the caller's own node, and so must not fail over.
+  /// Returns a dispatcher for calls that concern the caller's own node, and so must not fail over.
   default NodeDispatcher ownNode() {
     return this;
   }

@@ -219,7 +219,7 @@ final class RemoteFiles implements Files {
   @Override
   public ObjectInfo setAttributes(ObjectRef current, FileAttributes file) {
     Target target = ApiClient.path("copy").with("ifCurrent", "true");
-    // An older node refuses the parameter.
+    // An older node refuses the parameter `ifCurrent`, so fall back to the default implementation.
     return Failures.emptyOn(
             ErrorCode.INVALID_ARGUMENT,
             () -> copy(target, current, current.bucket(), current.key(), Optional.of(file)))

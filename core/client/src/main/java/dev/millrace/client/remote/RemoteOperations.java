@@ -45,7 +45,8 @@ final class RemoteOperations {
         Call.of(
             "GET",
             ApiClient.path("uses").segment(scope.bucket().value()).with("path", scope.path()));
-    // The caller may lack permission there, or the node may run release 0.2.
+    // Treat a refusal as "no uses": the caller may lack permission there, or the node may run
+    // release 0.2.
     return Failures.emptyOn(
             Failures.USER_ERRORS,
             () -> dispatcher.attempt(call::repeatable, api -> api.json(call)).flag("any"))

@@ -139,8 +139,8 @@ public final class ConnectionPool implements AutoCloseable {
       try {
         return new HttpConnection(PlainTransport.connect(socket.get()), true);
       } catch (IOException e) {
-        // The socket belongs to a killed node or to another user. The caller tries the address, and
-        // reports its failure.
+        // The socket belongs to a killed node or to another user. Fall back to TCP, and report its
+        // failure if that fails too.
       }
     }
     Optional<TlsChoice.Settings> settings = tls.choose(host, port);

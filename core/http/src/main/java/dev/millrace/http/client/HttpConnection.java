@@ -53,7 +53,7 @@ public final class HttpConnection implements AutoCloseable {
     return ConnectionTimeout.start(atMost, transport::close);
   }
 
-  /// Closes the connection as soon as no time is `left`.
+  /// Closes the connection as soon as `left`, which supplies the remaining time, reports none.
   public ConnectionTimeout limit(Supplier<Duration> left) {
     return ConnectionTimeout.start(left, transport::close);
   }
@@ -221,7 +221,7 @@ public final class HttpConnection implements AutoCloseable {
     lastTransferNanos = Clock.system().nanoTime();
   }
 
-  /// Whether the present call has a large body.
+  /// Whether the current call has a large or chunked body.
   boolean transfers() {
     return lastTransferNanos != 0;
   }

@@ -217,7 +217,7 @@ public sealed interface CatalogCommand<R>
     }
   }
 
-  /// Adds an open volume to the map.
+  /// Adds a new, open volume to the catalog.
   record CreateVolume(StoragePolicy policy, List<NodeId> members)
       implements CatalogCommand<Volume> {}
 
@@ -584,11 +584,11 @@ public sealed interface CatalogCommand<R>
   /// Changes nothing. It only adds an entry to the log.
   record Touch(Optional<String> reason) implements CatalogCommand<Done> {}
 
-  /// Changes nothing. Fails with UNSUPPORTED unless this feature format is in force. From format 10
-  /// on.
+  /// Changes nothing, but fails with UNSUPPORTED unless the cluster's data format is at least
+  /// `format`. Available from format 10 on.
   record RequireFormat(int format) implements CatalogCommand<Done> {}
 
-  /// Replaces the registry of the cluster. Fails with PRECONDITION_FAILED when it has another
-  /// revision than the expected one.
+  /// Replaces the cluster's registry of nodes and join tokens. Fails with PRECONDITION_FAILED
+  /// unless it has the expected revision.
   record SetRegistry(long expectedRevision, StoredRegistry next) implements CatalogCommand<Done> {}
 }

@@ -158,7 +158,7 @@ public sealed interface CatalogQuery<R> {
 
   /// A page of a job's history. It is empty for a job that does not exist.
   ///
-  /// @param from the least index of an attempt
+  /// @param from the index of the first attempt to return
   record GetHistory(JobId id, int from) implements CatalogQuery<JobHistory> {
     /// Requests only the job's totals, without any attempts.
     public static GetHistory sums(JobId id) {

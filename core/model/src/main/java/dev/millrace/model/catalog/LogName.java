@@ -35,7 +35,7 @@ public record LogName(JobId job, TaskId task, int tried) {
     return new LogName(order.job().job(), order.task(), order.tried().number());
   }
 
-  /// `JOB/TASK/TRY`, in the bucket of logs.
+  /// Returns the log's key in the logs bucket, in the form `JOB/TASK/ATTEMPT`.
   public ObjectKey key() {
     return new ObjectKey(job + "/" + task + "/" + tried);
   }

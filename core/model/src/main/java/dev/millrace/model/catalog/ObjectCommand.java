@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 /// The catalog commands behind the S3 features of buckets and versions, implemented by
 /// `ObjectRules`. In all of them, [VersionId#NULL] refers to a key's null version, which is the one
 /// written while versioning was not enabled.
-@SuppressWarnings("InlineMeSuggester") // the deprecated constructors stay for good
+@SuppressWarnings("InlineMeSuggester") // the deprecated constructors will never be removed
 public sealed interface ObjectCommand<R> extends CatalogCommand<R> {
   /// Creates a bucket with settings. It fails as [CatalogCommand.CreateBucket] does.
   record MakeBucket(BucketName name, StoragePolicy policy, BucketSettings settings)

@@ -23,7 +23,7 @@ import java.util.OptionalLong;
 /// @param value absent to delete the record, which need not exist
 /// @param format the data format version that the cluster must have been upgraded to before the
 ///   writer makes this change, or 0 for any. It is not sent to the catalog
-@SuppressWarnings("InlineMeSuggester") // the deprecated constructors stay for good
+@SuppressWarnings("InlineMeSuggester") // the deprecated constructors will never be removed
 public record RecordChange(
     String kind, String key, OptionalLong expectedRevision, Optional<Bytes> value, int format) {
   /// The maximum key size, which is more than enough for a bucket name plus an object key.

@@ -117,6 +117,7 @@ public final class SourceRecords {
       return version.equals(VersionId.NULL);
     }
 
+    /// Returns this source with `takenBytes` set to `bytes`.
     public Source taking(long bytes) {
       return new Source(version, content, bytes, producer, mark, chunk);
     }
@@ -158,8 +159,9 @@ public final class SourceRecords {
         : Optional.empty();
   }
 
-  /// Returns the jobs whose results have copies that don't record the job as their producer. The
-  /// catalog can't tell that these jobs are still in use.
+  /// Returns the jobs whose results have copies that don't record the job as their producer. Only
+  /// these records link such a copy to its job, so the catalog itself can't tell that the job is
+  /// still in use.
   public static Set<JobId> copiedJobs(
       Function<CatalogQuery.ListRecords, Page<StoredRecord>> catalog) {
     return CatalogQuery.ListRecords.all(catalog, OF_COPY, "")

@@ -16,7 +16,7 @@ import java.util.Set;
 /// @param liveness whether the leader is hearing from the node
 /// @param tlsKey the DER-encoded public key that all the node's certificates share, or empty if
 ///   unknown
-@SuppressWarnings("InlineMeSuggester") // the deprecated constructors stay for good
+@SuppressWarnings("InlineMeSuggester") // the deprecated constructors will never be removed
 public record Member(
     NodeId id,
     Bytes curveKey,

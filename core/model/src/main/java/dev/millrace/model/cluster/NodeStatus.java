@@ -11,7 +11,7 @@ import java.util.List;
 ///   unknown
 /// @param usage the node's latest report, which is at most a few seconds old while the node is
 ///   responding
-@SuppressWarnings("InlineMeSuggester") // the deprecated constructors stay for good
+@SuppressWarnings("InlineMeSuggester") // the deprecated constructors will never be removed
 public record NodeStatus(
     Member member,
     long pid,

@@ -8,7 +8,7 @@ import java.util.List;
 /// @param slots the number of tasks that it can run at once
 /// @param damagedChunks the chunks that a read or a scrub found damaged, and that are not yet
 ///   repaired
-@SuppressWarnings("InlineMeSuggester") // the deprecated constructors stay for good
+@SuppressWarnings("InlineMeSuggester") // the deprecated constructors will never be removed
 public record NodeUsage(
     List<DiskInfo> disks,
     int slots,

@@ -18,10 +18,18 @@ public record ImageReference(String repository, Optional<String> tag, Optional<S
   private static final String DEFAULT_REGISTRY = "docker.io";
   private static final int MAX_REPOSITORY_CHARS = 255;
 
+  /// Splits `NAME[:TAG][@DIGEST]` into its three groups. The name includes the registry, if there
+  /// is one.
   private static final Pattern PARTS =
       Pattern.compile("([^@]{1,255}?)(?::(\\w[\\w.-]{0,127}))?(?:@(sha256:[0-9a-f]{64}))?");
+
+  /// A host name or a bracketed IPv6 address, with an optional port, such as
+  /// `registry.example.com:5000`.
   private static final Pattern HOST =
       Pattern.compile("(?:[a-zA-Z0-9](?:[a-zA-Z0-9.-]*[a-zA-Z0-9])?|\\[[0-9a-fA-F:]+])(?::\\d+)?");
+
+  /// Runs of lower-case letters and digits, separated by `.`, `/`, `_`, `__` or dashes, such as
+  /// `library/debian`.
   private static final Pattern PATH = Pattern.compile("[a-z0-9]++(?:(?:[./]|__?|-++)[a-z0-9]++)*+");
 
   /// Parses a reference, or fails with INVALID_ARGUMENT.
@@ -63,6 +71,8 @@ public record ImageReference(String repository, Optional<String> tag, Optional<S
             repository, tag.isEmpty() && digest.isEmpty() ? Optional.of("latest") : tag, digest));
   }
 
+  /// Whether the part before the first slash is a registry. As in Docker, `ghcr.io/tool` names one,
+  /// but `team/tool` doesn't.
   private static boolean isHost(String first) {
     return first.contains(".")
         || first.contains(":")

@@ -25,6 +25,8 @@ public record Quota(
   private static final String NEEDED_FILES = "neededFiles";
 
   /// Matches the quota errors of releases 0.5.0 and 0.6.0, which remain in stored jobs and rules.
+  /// Group 1 is the size that didn't fit, and group 2 is the number of files that couldn't be
+  /// added.
   private static final Pattern REFUSAL =
       Pattern.compile(
           "quota of [^:]+: [^:]+, so (?:(?:there is no space for another )?([\\d.]+ \\w+)(?: more don't fit)?|(\\d+) more can't be(?: added)?): ");

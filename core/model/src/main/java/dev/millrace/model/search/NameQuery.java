@@ -22,7 +22,8 @@ public final class NameQuery {
   private static final int MAX_TERMS = 32;
   private static final String SEPARATORS = " _-.,;:/()[]'";
 
-  /// Splits a term into words, but keeps terms such as `bed-2` and `2026-03-01` whole.
+  /// Matches the places at which a term is split into words: a slash, or `_`, `,` or `-` with at
+  /// least two letters on each side. Terms such as `bed-2` and `2026-03-01` therefore stay whole.
   private static final Pattern BETWEEN_WORDS =
       Pattern.compile("/|(?<=\\p{L}{2})[_,-]+(?=\\p{L}{2})");
 

@@ -15,9 +15,9 @@ import java.util.Optional;
 /// @param host the member that reads and writes data for the worker: its own node, or the gateway
 ///   for a foreign worker
 /// @param slots how many tasks can compute at once
-/// @param maxStartedTasks the limit on started tasks that still need a slot. Tasks beyond `slots`
-///   are time-sliced with the others. A worker with 0 places gets no new tasks, but finishes those
-///   that it has
+/// @param maxStartedTasks the limit on started tasks that still need a slot, also called the
+///   worker's *places*. Tasks beyond `slots` are time-sliced with the others. If it is 0, the
+///   worker gets no new tasks, but finishes those that it has
 /// @param equipment the worker's instructions and sandbox capabilities
 /// @param scratchBytes the free space on the disk to which its programs write
 /// @param volunteer present if a volunteer computes the tasks
@@ -34,7 +34,7 @@ public record WorkerOffer(
     Optional<VolunteerId> volunteer,
     Resources capacity,
     long firstEpoch) {
-  /// The maximum number of slots, and of places, that a worker can offer.
+  /// The upper limit for both `slots` and `maxStartedTasks`.
   public static final int PLACES = 1 << 14;
 
   public WorkerOffer {
@@ -118,8 +118,9 @@ public record WorkerOffer(
         node, host, slots, maxStartedTasks, equipment, scratchBytes, volunteer, capacity, epoch);
   }
 
-  /// Whether the worker's process has been running since the epoch of an attempt. This is always
-  /// false for a foreign worker, which runs in a separate process whose age is unknown.
+  /// Whether the worker's process has been running since the epoch of an attempt, which shows that
+  /// the attempt didn't crash it. This is always false for a foreign worker, which runs in a
+  /// separate process whose age is unknown.
   public boolean hasOutlived(AttemptId attempt) {
     return !foreign() && firstEpoch > 0 && firstEpoch <= attempt.epoch();
   }

@@ -12,7 +12,11 @@ public final class ToolCommand {
 
   private ToolCommand() {}
 
-  /// @param hasSeveralInputs whether there are several inputs
+  /// Returns the options that run the real tool with these arguments. For example, `count -l`
+  /// becomes `--exec 'wc -l' --split whole`.
+  ///
+  /// @param hasSeveralInputs whether there are several inputs, in which case the outputs of `sort`
+  ///   must be sorted together again
   static String of(String instruction, List<String> arguments, boolean hasSeveralInputs) {
     List<String> words = new ArrayList<>();
     words.add(tool(instruction, arguments));

@@ -92,8 +92,8 @@ public final class LeaderJobKeys implements JobKeys {
           new KeyCalls.OutputClaim(job, result.id(), result.output()),
           KeyCalls.TIMEOUT);
     } catch (MillraceException e) {
-      // Convert the error back. The leader reports CHUNK_GONE here because UNAVAILABLE would make
-      // `callLeader` look for another leader.
+      // Convert CHUNK_GONE back to UNAVAILABLE, which is the real error. The leader can't report
+      // UNAVAILABLE itself, because `callLeader` would then look for another leader.
       throw e.code() == ErrorCode.CHUNK_GONE
           ? new MillraceException(ErrorCode.UNAVAILABLE, String.valueOf(e.getMessage()), e)
           : e;

@@ -33,10 +33,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/// Makes a node a cluster member, by founding a cluster or joining one. This happens once in the
-/// node's lifetime. Both operations store the node's keys, its certificates and the cluster map
-/// (the list of members) in the folder that [Membership] opens. Both can be repeated after a crash
-/// at any point.
+/// Makes a node a cluster member, by creating (*founding*) a cluster or joining one. This happens
+/// once in the node's lifetime. Both operations store the node's keys, its certificates and the
+/// cluster map (the list of members) in the folder that [Membership] opens. Both can be repeated
+/// after a crash at any point.
 public final class Enrollment {
   private Enrollment() {}
 

@@ -46,6 +46,8 @@ record MemberFile<T>(String name, Codec<T> codec) {
     return Files.exists(folder.resolve(name));
   }
 
+  /// Reads and decodes the file.
+  ///
   /// @throws MillraceException CORRUPT_DATA
   T read(Path folder) {
     Path file = folder.resolve(name);
@@ -60,6 +62,8 @@ record MemberFile<T>(String name, Codec<T> codec) {
     }
   }
 
+  /// Replaces the file, creating its folder if necessary.
+  ///
   /// @throws MillraceException IO_ERROR
   void write(Path folder, T content) {
     DiskThreads.run(() -> replace(folder, content));

@@ -88,6 +88,8 @@ final class NodeCredentials {
     return authorities != null;
   }
 
+  /// Returns the certificate authorities, which only a master holds.
+  ///
   /// @throws MillraceException UNAVAILABLE if this node doesn't hold the certificate authorities
   CertificateAuthorities authorities() {
     CertificateAuthorities known = authorities;

@@ -25,6 +25,8 @@ public final class PerNodeExecutor implements Registration {
   @GuardedBy("this")
   private boolean closed;
 
+  /// Creates an executor.
+  ///
   /// @param name identifies the tasks in thread names and in the log
   public PerNodeExecutor(String name) {
     this.name = name;

@@ -242,8 +242,8 @@ final class SessionClient implements Registration {
     try {
       return port.call(master, Hello.EXCHANGE, hello, ASK_WITHIN);
     } catch (MillraceException e) {
-      // If another master has granted this start in the meantime, this master mistook the HELLO for
-      // a second start, and the rejection doesn't count.
+      // Ignore the rejection if the leader has granted this process's start while the HELLO was in
+      // flight. The rejecting master then mistook the HELLO for a second start.
       if (e.code().kind() == ErrorCode.Kind.USER && start.equals(credentials.start())) {
         onRefused.accept(e);
       }

@@ -119,7 +119,7 @@ public final class SessionListener {
     port.heartbeats().stopListening(node);
   }
 
-  /// Requests a member's status. Fails like [Messenger#ask].
+  /// Requests a member's status. Fails like `Messenger.call`.
   public Probe.Report probe(Member member, MapVersion map, Partitions partitions, Duration within) {
     Optional<Session> session = current(member);
     return port.call(

@@ -288,6 +288,8 @@ final class InboundConnections {
     }
   }
 
+  /// Passes a message to its client's channel, which is created with the first message.
+  ///
   /// @return false if the connection doesn't belong to a client
   private boolean receiveClient(Connection connection, Envelope.Addressed envelope) {
     if (connection.client == null && clientService != null) {

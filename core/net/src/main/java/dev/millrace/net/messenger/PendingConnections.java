@@ -39,6 +39,8 @@ final class PendingConnections {
   @GuardedBy("this")
   private final SequencedMap<String, Connection> waiting = new LinkedHashMap<>();
 
+  /// Creates an empty set.
+  ///
   /// @param onEviction called for each connection that is evicted
   PendingConnections(Runnable onEviction) {
     this.onEviction = onEviction;

@@ -32,9 +32,11 @@ final class ReceiveLimiter implements MsgAllocator {
   private final AtomicLong heldBytes = new AtomicLong();
   private volatile long limitBytes = PENDING_BYTES;
 
-  /// This field is used only by ZeroMQ's thread.
+  /// The number of frames received so far. Only ZeroMQ's thread uses it.
   private long frames;
 
+  /// Creates a limiter whose initial limit is `PENDING_BYTES`.
+  ///
   /// @param beforeAuthentication called just before ZeroMQ asks whether this connection's key is
   ///   admitted
   /// @param onLimitExceeded called when the connection is closed for exceeding a limit

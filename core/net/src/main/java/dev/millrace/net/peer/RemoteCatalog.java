@@ -238,7 +238,8 @@ public final class RemoteCatalog implements Catalog {
                       query, send(master, CallCodec.call(query, barrier), within, false), barrier);
             });
       } catch (MillraceException e) {
-        // A query changes nothing, so nothing is in doubt.
+        // A query changes nothing, so report UNAVAILABLE, which is safe to retry, instead of
+        // TIMEOUT, which means that the call may have taken effect.
         throw e.code() == ErrorCode.TIMEOUT ? as(ErrorCode.UNAVAILABLE, e) : e;
       }
     }

@@ -153,6 +153,8 @@ public final class ClusterStorageNodes implements StorageNodes, AutoCloseable {
     return issued;
   }
 
+  /// Closes the connections to nodes that have restarted, moved or left, or whose `tooSlow` flag
+  /// has changed.
   private void closeStaleConnections() {
     remote.forEach((start, chunks) -> {
       if (!connectionKey(start.node()).equals(Optional.of(start)) && remote.remove(start, chunks)) {

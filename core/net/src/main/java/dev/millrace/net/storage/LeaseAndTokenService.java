@@ -134,8 +134,8 @@ public final class LeaseAndTokenService implements Registration {
     return new TransferCalls.ShortfallResponse(
         leases.shortfall(request.policy(), request.volumes()),
         losses.among(request.chunks()),
-        // Finding out whether any chunk may be lost examines every volume, so do it only for
-        // requests that ask nothing else.
+        // `anyMayBeLost` examines every volume, so call it only for a request that names no volumes
+        // or chunks. Other requests get `true`.
         !request.volumes().isEmpty() || !request.chunks().isEmpty() || losses.anyMayBeLost());
   }
 

@@ -165,8 +165,8 @@ final class RemoteWorker implements Worker {
   @Override
   public synchronized void endJob(JobId job) {
     finishedAttempts.values().removeIf(held -> held.job().equals(job));
-    // Some of these may already have finished on the worker. Just ending the job would orphan their
-    // chunks.
+    // Discard the job's unreported attempts first. Some of them may already have finished on the
+    // worker, and just ending the job would orphan their chunks.
     discard(
         inFlight.values().stream()
             .map(attempt -> attempt.held)

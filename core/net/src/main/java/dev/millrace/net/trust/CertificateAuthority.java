@@ -163,7 +163,7 @@ public final class CertificateAuthority {
       this.validity = validity;
     }
 
-    /// @param below the path length limit: how many intermediate authorities may follow this one
+    /// @param maxPathLength how many intermediate authorities may follow this one in a chain
     CertificateDraft authority(int maxPathLength) {
       try {
         extensions.add(

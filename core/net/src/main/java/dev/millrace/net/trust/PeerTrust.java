@@ -60,7 +60,7 @@ public final class PeerTrust extends X509ExtendedTrustManager {
   }
 
   /// Returns a trust manager that also accepts expired certificates. It is used to fetch encrypted
-  /// chunks from a cluster that has no leader to renew them.
+  /// chunks from a cluster that has no leader, and therefore can't renew its nodes' certificates.
   public static PeerTrust acceptingExpired(
       X509Certificate authority, Predicate<Identity> admitted) {
     return new PeerTrust(authority, X509Certificate::getNotAfter, admitted, (_, _) -> true);
@@ -72,8 +72,8 @@ public final class PeerTrust extends X509ExtendedTrustManager {
   }
 
   /// Returns a trust manager that also requires a certificate's key to match the key that the
-  /// cluster map has for that node. Someone who steals a master, and with it the authorities, then
-  /// can't impersonate another member.
+  /// cluster map has for that node (its pinned key), if there is one. Someone who steals a master,
+  /// and with it the authorities' keys, then can't impersonate another member.
   ///
   /// The dates of a certificate with a pinned key are ignored, because the map can revoke it. A
   /// wrong clock therefore doesn't disconnect a node.

@@ -20,6 +20,7 @@ public final class TagXml {
         .toList();
   }
 
+  /// Validates the tags, and returns their values by key.
   public static Map<String, String> check(List<BucketRules.Tag> tags, int maxTags) {
     Map<String, String> map = new HashMap<>();
     for (BucketRules.Tag tag : tags) {

@@ -333,7 +333,7 @@ public final class MasterKeys {
         .anyMatch(key -> fingerprintOf(key).equals(fingerprint));
   }
 
-  /// Whether two rings come from one store.
+  /// Whether the two rings have a key in common, which means that they belong to the same store.
   public boolean sharesKeyWith(MasterKeys other) {
     return keys.values().stream().map(MasterKeys::fingerprintOf).anyMatch(other::has);
   }

@@ -25,7 +25,8 @@ public record LocalProblems(
   public static final LocalProblems NONE =
       new LocalProblems(Set.of(), Map.of(), OptionalLong.empty(), false, Optional.empty());
 
-  /// A network link counts as extremely slow ("crawling") below this bandwidth, which is 2 Mbit/s.
+  /// A network link counts as very slow (`Partitions` calls it "crawling") below this bandwidth,
+  /// which is 2 Mbit/s.
   public static final long CRAWL_BYTES_PER_SECOND = 250_000;
 
   public LocalProblems {
@@ -37,7 +38,7 @@ public record LocalProblems(
     return slowLine.orElse(Long.MAX_VALUE) < CRAWL_BYTES_PER_SECOND;
   }
 
-  /// The reminder that `health` shows for a machine whose FUSE mount failed.
+  /// Returns the reminder that `health` shows for a machine whose FUSE mount failed.
   public static Problem unencryptedInputs(String machine, String fuseRefusal) {
     return new Problem(
         "%s copies job inputs to its disk unencrypted while jobs run, because a FUSE mount failed (%s)"

@@ -11,8 +11,8 @@ import javax.crypto.Mac;
 import javax.crypto.SecretKey;
 import org.jspecify.annotations.Nullable;
 
-/// Encodes [Heartbeat]s as authenticated datagrams, and decodes them. A pulse is a node's heartbeat
-/// to a master, and an echo is the master's reply.
+/// Encodes [Heartbeat]s as authenticated datagrams, and decodes them. In the names here,
+/// "heartbeat" alone means a node's `Ping` to a master, and "echo" means the master's reply.
 public final class HeartbeatCodec {
   private static final int MAC_BYTES = 32;
   private static final int HEARTBEAT_BYTES = 64;
@@ -65,11 +65,13 @@ public final class HeartbeatCodec {
   }
 
   /// A datagram's claimed sender and kind, which determine the key that must verify it.
+  ///
+  /// @param isHeartbeat true for a `Ping`, and false for an `Echo`
   public record Origin(NodeId sender, boolean isHeartbeat) {}
 
   /// Reads the claimed origin from an untrusted datagram.
   ///
-  /// @return null if the datagram is not a heartbeat
+  /// @return null if the datagram is neither a `Ping` nor an `Echo`
   public static @Nullable Origin origin(byte[] bytes) {
     boolean heartbeat = bytes.length == HEARTBEAT_BYTES + MAC_BYTES && bytes[0] == HEARTBEAT;
     boolean echo = bytes.length == ECHO_BYTES + MAC_BYTES && bytes[0] == ECHO;

@@ -41,7 +41,7 @@ public record OrphanNote(long lineage, List<Entry> entries) {
     return Base64.getEncoder().encodeToString(row.build().toByteArray());
   }
 
-  /// Reads what [#text] wrote. The result is absent for a text that is not such a message.
+  /// Parses the output of `text`. Returns empty for any other text.
   public static Optional<OrphanNote> parse(String text) {
     OrphanNoteRow row;
     try {

@@ -10,7 +10,7 @@ import java.util.List;
 ///
 /// @param stored the local volume id under which the node stores it
 public record VolumePart(NodeId node, VolumeId stored) {
-  /// The parts of a volume's members, in their order.
+  /// Returns the part that each member (node) of a volume stores, in member order.
   public static List<VolumePart> of(Volume volume) {
     return volume.members().stream()
         .map(member -> new VolumePart(member, volume.storedAs(member)))

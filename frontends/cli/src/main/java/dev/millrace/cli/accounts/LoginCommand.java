@@ -90,8 +90,8 @@ public final class LoginCommand implements Command {
       }
       throw e;
     } catch (UsageException e) {
-      // Under a wrong path, the browser sign-in finds no routes and fails by asking for --user.
-      // Report the real cause instead.
+      // If the URL has a wrong path, the browser sign-in can't find its API routes, and fails with
+      // advice to add --user. Report the real cause instead.
       if (userName.isEmpty() && !withToken && hasWrongPath(server, known)) {
         throw UsageException.ofProgram(wrongPathMessage(server));
       }

@@ -34,7 +34,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/// Shows, changes and tests how people sign in.
+/// Implements `millrace sign-in`, which shows, changes and tests the sign-in settings, and links
+/// accounts to LDAP or OpenID Connect identities.
 public final class SignInCommand implements Command {
   private static final int MAX_FILE_BYTES = 1 << 20;
 

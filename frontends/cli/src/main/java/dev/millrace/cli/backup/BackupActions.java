@@ -212,8 +212,8 @@ final class BackupActions {
   }
 
   /// Lists the target's snapshots. The store is asked first, because only it knows which snapshots
-  /// have vanished. Its masters may be unable to reach the target, in which case this process reads
-  /// the target itself.
+  /// it created that are now missing from the target. The store's masters may be unable to reach
+  /// the target, in which case this process reads the target itself.
   private SnapshotList snapshots(BackupReader reader) {
     if (!hasRecoveryKey()) {
       try {

@@ -37,6 +37,8 @@ public final class TargetArguments {
           "HTTPS_PROXY",
           "no_proxy",
           "NO_PROXY");
+
+  /// Matches a recovery key inside other text: eight groups of seven characters, joined by hyphens.
   private static final Pattern KEY_IN_TEXT = Pattern.compile("\\w{7}(-\\w{7}){7}");
   private static final int MAX_KEY_BYTES = 16 << 10;
 

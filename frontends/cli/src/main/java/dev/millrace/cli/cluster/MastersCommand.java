@@ -18,7 +18,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /// `millrace masters` lists, adds and removes a cluster's masters, which are the nodes that store
-/// the catalog. A new master copies the catalog, and then gets a *seat*: a vote in the Raft group.
+/// the catalog. A new master copies the catalog, and then becomes a voter in the Raft group (it
+/// gets a *seat*). `recover` makes a stopped master the only one, after the others have been
+/// permanently lost.
 public final class MastersCommand implements Command {
   @Override
   public void define(Syntax syntax) {

@@ -163,7 +163,8 @@ public final class Arguments {
     return value(option).map(text -> Timestamps.parse(text, session.zone()));
   }
 
-  /// Reads an option whose value must be either `yes` or `no`, and returns whether it is `yes`.
+  /// Reads an option that has two allowed values, passed as the parameters `yes` and `no`. Returns
+  /// true for the first and false for the second.
   public Optional<Boolean> either(String option, String yes, String no) {
     return value(option).map(text -> ValueParser.oneOf(option, text, yes, no).equals(yes));
   }

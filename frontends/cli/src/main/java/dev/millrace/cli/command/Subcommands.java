@@ -34,8 +34,8 @@ record Subcommands(String command, List<String> usages) {
     return action;
   }
 
-  /// Returns the given options that [#choose] accepts but the action doesn't use. Scripts may pass
-  /// them, so they cause a warning rather than an error.
+  /// Returns those of the given options that the chosen action doesn't use, although [#choose]
+  /// accepts them. Scripts may pass them, so they cause a warning rather than an error.
   List<String> ignored(Arguments arguments, List<String> given) {
     if (given.isEmpty()) {
       return List.of();

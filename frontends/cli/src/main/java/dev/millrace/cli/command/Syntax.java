@@ -31,8 +31,8 @@ public final class Syntax {
   private final Options options = new Options();
   private final Set<Option> repeatable = new HashSet<>();
 
-  /// The options of all commands. Compared by identity, because a command may have its own option
-  /// with the same name.
+  /// The options that every command accepts, such as `--json`. Compared by identity, because a
+  /// command may have its own option with the same name.
   private final Set<Option> common = Collections.newSetFromMap(new IdentityHashMap<>());
 
   private final Map<Option, String> groups = new HashMap<>();
@@ -117,9 +117,9 @@ public final class Syntax {
   /// no positional arguments selects the first action.
   ///
   /// @param usages one string per action, with its name, arguments and options, such as `rm NAME
-  ///   --force`. An argument in brackets is optional, and one with `…` may be repeated. An action
-  ///   with `--*` accepts every option that no usage lists. The first usage may have no name, in
-  ///   which case its action is the empty string
+  ///   --force`. An argument in brackets is optional, and one with `…` may be repeated. `--*`
+  ///   stands for those of the command's options that appear in none of the usage strings. The
+  ///   first usage may have no name, in which case its action is the empty string
   public Syntax actions(String... usages) {
     this.usages = List.of(usages);
     return this;
@@ -169,7 +169,7 @@ public final class Syntax {
     return new CommandPage(name, summary, wordsLabel, wordsText, lines(false), examples);
   }
 
-  /// The options of all commands.
+  /// Returns the help lines for the options that every command accepts.
   public static List<OptionLine> common() {
     return new Syntax("", "").lines(true);
   }

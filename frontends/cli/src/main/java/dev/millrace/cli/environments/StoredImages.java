@@ -160,7 +160,7 @@ public final class StoredImages {
   }
 
   private Image load(ObjectInfo file) {
-    // Nearly every configuration fits in the shorter range.
+    // Try a short read first, because it contains the whole configuration of nearly every image.
     for (long length : new long[] {ImageSettings.HEAD_BYTES, ImageConfig.HEAD_BYTES}) {
       var head = new ByteArrayOutputStream();
       var _ = files.get(file.ref(), new ByteRange.Between(0, length - 1), head);

@@ -289,6 +289,11 @@ final class AccountChanges {
 
   /// Decides how to undo the account's changes to one file. Call this once per file.
   ///
+  /// If the newest versions are the account's, they are undone. If someone else has changed the
+  /// file since, it is left alone, and that is reported as an obstacle unless their change already
+  /// restored the earlier content. The file is also refused if the version to restore may have been
+  /// destroyed.
+  ///
   /// @param history the file's versions and delete markers, newest first
   Undo undo(List<Listed> history, Past past) {
     List<Optional<String>> authors = new ArrayList<>();

@@ -77,7 +77,9 @@ final class FolderRestore {
   private long keptNewerCount;
   private @Nullable JsonOut json;
 
-  /// @param delete whether objects that did not exist at that time are removed
+  /// Prepares a restore of the selected objects.
+  ///
+  /// @param delete whether to remove objects that did not exist at the time being restored
   /// @throws MillraceException UNSUPPORTED in a bucket without versions
   FolderRestore(Session session, SelectedObjects selected, boolean delete, boolean dryRun) {
     this.session = session;
@@ -105,6 +107,8 @@ final class FolderRestore {
             restoredFormerNames::contains);
   }
 
+  /// Restores the selected objects to their state at a given time.
+  ///
   /// @param at the time to restore, or empty to restore the last version of each deleted object
   void run(Optional<Instant> at) {
     long millis = at.map(Instant::toEpochMilli).orElse(Long.MAX_VALUE);

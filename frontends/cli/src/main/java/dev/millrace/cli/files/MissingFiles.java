@@ -333,6 +333,9 @@ final class MissingFiles {
     deletionPending = false;
   }
 
+  /// Holds the missing files whose drive is disconnected. It also holds all other missing files if
+  /// there are too many of them, or if no file remains. A file doesn't count if its content still
+  /// exists under another name, because it was only renamed.
   private void holdSuspicious(Map<String, Listed> storedOnly, List<Content> present) {
     Drives drives = new Drives();
     Set<Content> kept = new HashSet<>(present);

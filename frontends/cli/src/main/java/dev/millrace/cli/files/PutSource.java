@@ -74,8 +74,9 @@ record PutSource(String typed, Path path, boolean folder, boolean contents, Stri
     return folder || filter.accepts(PathNames.lastName(path.toAbsolutePath().normalize()));
   }
 
-  /// Rejects two sources that would store a file under the same key. Folders are scanned only if
-  /// their files could be interleaved with those of other sources.
+  /// Rejects two sources that would store a file under the same key. Usually the sources' names
+  /// decide this. The files in folders are compared only if there are several sources and one of
+  /// them is uploaded without its own name, as in `put a/ b/ lab/`.
   ///
   /// @param trees returns the files in a folder
   static void checkDistinct(

@@ -101,7 +101,9 @@ final class ReferenceCopier implements AutoCloseable {
     affected.ifPresent(it -> it.movedTo(selection, target));
   }
 
-  // Copying a folder into itself would never end. Copying a name to itself does nothing.
+  // Rejects a copy of a name onto itself, which would do nothing, and a copy of a folder into
+  // itself, which would never end. The second is detected by mapping a made-up key inside the
+  // source to its target.
   private void requireDistinctTarget(ObjectName source, KeySelection selection, ObjectName target) {
     if (!source.bucket().equals(target.bucket()) || selection.wildcards()) {
       return;

@@ -164,8 +164,8 @@ public final class RemoveCommand implements Command {
                 new TrashOperations.Deletion(
                     new UseOperations.Paths(folder.bucket(), List.of(folder.path())), period));
       } catch (MillraceException _) {
-        // The files are already deleted. Without the record, the times of their delete markers give
-        // the same information.
+        // Ignore the failure, because the files are already deleted. Without the record, the
+        // console falls back on the times of their delete markers.
       }
     }
 

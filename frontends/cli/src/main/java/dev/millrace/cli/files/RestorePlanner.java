@@ -47,7 +47,17 @@ record RestorePlanner(
         history, history.stream().filter(it -> !it.deleteMarker()).findFirst(), Past.NONE);
   }
 
-  /// Plans the restore of a key to its state at the given time.
+  /// Plans the restore of a key to its state at the given time. The cases are tried in this order:
+  ///
+  /// 1. The file of that time has since been moved away, so it is copied back.
+  ///
+  /// 2. The state at that time is unknown, because a version is dated in the future or the version
+  ///    of that time was destroyed, so the key fails.
+  ///
+  /// 3. The key had a file at that time, or there is no older file to consider, so it returns to
+  ///    that state.
+  ///
+  /// 4. An older file has since been moved here (see `planForMovedInFile`).
   List<RestoreStep> at(ObjectKey key, List<Listed> history, Past past, long millis) {
     Optional<Departure> departure = past.departure().filter(Departure::existed);
     if (departure.isPresent()) {

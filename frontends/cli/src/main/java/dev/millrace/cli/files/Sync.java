@@ -370,7 +370,7 @@ final class Sync {
       return;
     }
     LocalFile local = pair.local().get();
-    // The comparison may have to read the whole file.
+    // The content is compared first. That may have to read the whole local file.
     boolean same = LocalFileComparison.sameBytes(local, stored, settings.byTime(), session.stop());
     if (same && LocalFileComparison.sameAttributes(local, stored)) {
       report.unchanged();

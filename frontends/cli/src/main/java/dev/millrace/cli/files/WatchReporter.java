@@ -181,7 +181,9 @@ final class WatchReporter {
   }
 
   private void noteFailure(MillraceException failure) {
-    // The watcher reports outages and expired logins by itself, and both can end at any moment.
+    // Retry soon and without a warning after an outage, an expired login or a locked store. The
+    // watcher itself reports outages and expired logins, and these conditions can end at any
+    // moment.
     if (failure.code().kind() != ErrorCode.Kind.USER
         || failure.code() == ErrorCode.UNAUTHENTICATED
         || failure.code() == ErrorCode.HOME_IN_USE) {

@@ -235,7 +235,8 @@ final class WatchUploads {
       this.growth = files.growth(path);
       if (SpecialFileNames.isTemporary(path)
           && historyEntry.filter(entry -> entry.describes(file)).isEmpty()) {
-        // Even if the response to this upload is lost, the file must be cleaned up later.
+        // Record a file with a temporary name in the history before sending it. Its stored copy
+        // must be cleaned up later, even if the response to this upload is lost.
         String etag =
             current
                 .filter(listed -> historyEntry.isPresent() && historyEntry.get().owns(listed))
@@ -263,6 +264,10 @@ final class WatchUploads {
       }
     }
 
+    /// Uploads the file, except in two cases. If the store already has the same content and
+    /// attributes, the file is recorded as stored. If this content was uploaded before, and someone
+    /// has since removed or replaced the stored copy, a conflict is reported. A stored copy that
+    /// has been lost is always uploaded again.
     private void compareAndStore(ObjectKey key) {
       Optional<Listed> readable =
           current.filter(listed -> !lost.contains(listed.in(target.bucket())));
@@ -337,7 +342,8 @@ final class WatchUploads {
           .map(version -> ((ObjectInfo) version).etag());
     }
 
-    /// Fails if the file can't be read, since guessing could overwrite someone's correction.
+    /// Whether the local file's MD5 equals this ETag. Fails if the file can't be read, because a
+    /// guess could overwrite someone's correction of the stored copy.
     private boolean hasDigest(String etag) {
       if (md5 == null) {
         try {

@@ -44,8 +44,8 @@ final class WatchedFiles {
   private static final long MAX_QUIET_NANOS = Duration.ofMinutes(10).toNanos();
   private static final long MAX_APPEND_INTERVAL_NANOS = Duration.ofHours(6).toNanos();
 
-  /// After this many settle times, a file that keeps changing is reported, and no longer delays a
-  /// marker that is older than it.
+  /// A multiple of the settle time. A file that keeps changing for this long is reported, and no
+  /// longer delays a marker that is older than it.
   private static final int OVERDUE_SETTLES = 12;
 
   /// The approximate number of already stored files whose change time (ctime) is read in one scan.
@@ -283,9 +283,9 @@ final class WatchedFiles {
     return pending != null && pending.marker;
   }
 
-  /// Returns a file that must be stored, or cleaned up, before this marker may be stored. Waiting
-  /// files that are older than the marker always block it. Newer ones block it only for
-  /// `OVERDUE_SETTLES` settle times.
+  /// Returns a file that must be stored, or cleaned up, before this marker may be stored. Files
+  /// that are waiting for upload and are older than the marker always block it. Newer ones block it
+  /// only until `OVERDUE_SETTLES` times the settle time has passed since the marker last changed.
   Optional<String> blocker(String marker) {
     State markerState = state(marker);
     String folder = SpecialFileNames.folder(marker);

@@ -250,7 +250,7 @@ public final class ImageImport {
     }
   }
 
-  /// Prefixes each refusal with the image's name.
+  /// Runs `work`, and prefixes the message of any INVALID_ARGUMENT error with the image's name.
   private static ImageInfo withSourceInErrors(String source, Work work) throws IOException {
     try {
       return work.run();

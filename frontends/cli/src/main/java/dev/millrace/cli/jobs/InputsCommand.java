@@ -81,9 +81,9 @@ public final class InputsCommand implements Command {
         .map(listed -> new Copy(bucket, listed));
   }
 
-  /// Returns the shipped files that no rule or unfinished job needs. Files are kept by folder,
-  /// because a Python session's files share one, and its later jobs need more of them than its
-  /// current ones do.
+  /// Returns the shipped files that no rule or unfinished job needs. If one file in a top-level
+  /// folder is needed, the whole folder is kept. A Python session puts all its files in one folder,
+  /// and its later jobs may need files that its current jobs don't use.
   private static Stream<Copy> unusedShipped(Session session) {
     List<Copy> shipped = copies(session, BucketName.PROGRAMS).toList();
     if (shipped.isEmpty()) {

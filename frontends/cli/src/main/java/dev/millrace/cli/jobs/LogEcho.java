@@ -28,8 +28,8 @@ final class LogEcho implements AutoCloseable {
     Consumer<LogLine> sink =
         line -> LogText.print(line, text -> Session.errorLine(session.terminal(), text));
     try {
-      // Keep following a job that has ended even after `close`, because the tasks of a cancelled
-      // job may still print something.
+      // After `close`, stop following a job that is still running. A job that has ended is followed
+      // to the end of its log, because the tasks of a cancelled job may still print something.
       reader.follow(sink, () -> !closed || session.jobs().progress(id).job().state().ended());
       reader.read(sink);
     } catch (MillraceException e) {

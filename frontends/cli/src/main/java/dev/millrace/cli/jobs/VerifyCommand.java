@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
 
 /// `millrace verify`: reruns the job that produced a stored result, over the same input versions,
 /// and compares the two results by SHA-256. If the result consists of several files, only the named
-/// file is compared. The rerun writes to a temporary key, which is deleted afterwards. An
+/// file is compared. The rerun writes to a temporary key, which is deleted afterwards. A
 /// `JobResultFile` is the stored result together with the job that produced it.
 public final class VerifyCommand implements Command {
   private static final Duration POLL = Duration.ofMillis(500);

@@ -14,7 +14,8 @@ final class GeneratedFiles {
   private GeneratedFiles() {}
 
   /// Returns the current length of a generated file, or empty for an ordinary file, which isn't
-  /// opened.
+  /// opened. A file counts as generated if it reports the size of a page, is on a file system
+  /// without capacity, and is shorter when read.
   static Optional<Long> length(Path path, long sizeBytes) {
     boolean hasPageSize =
         sizeBytes == 4 * ByteUnits.KIB

@@ -17,7 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/// `millrace up` starts the node, and runs it until it is stopped. It can also found or join a
+/// `millrace up` starts the node, and runs it until it is stopped. It can also create or join a
 /// cluster.
 public final class UpCommand implements Command {
   private static final int LAST_PORT = 65_535;

@@ -34,8 +34,9 @@ public final class NodeService {
   private final Path home;
   private final String user;
 
-  /// The assignment of `JAVA_HOME` for a checkout, whose JDK the service might not find by itself.
-  /// A package has its own runtime.
+  /// The `JAVA_HOME` setting for the service. It is present only if Millrace runs from a source
+  /// checkout, whose JDK the service might not find by itself. An installed package has its own
+  /// runtime.
   private final Optional<String> javaHome;
 
   private boolean wasActive;

@@ -21,14 +21,17 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/// Maps a container's volumes to stored files. Thread-safe.
+/// Maps the volumes (bind mounts) that a workflow step's container asks for to stored files. "The
+/// mount" is the stored folder in which `millrace workflow` runs the engine. Thread-safe.
 ///
 /// A source inside the mount is bound directly. A read-only source outside it is uploaded. A
 /// writable one is refused, because the step's changes would never reach this PC. There are three
 /// exceptions, for binds that are writable only because their engine never marks them otherwise:
 ///
 /// - An empty folder at `/tmp` or `/var/tmp` becomes the step's own temporary space.
+///
 /// - Snakemake's binds of its own code and source cache become read-only.
+///
 /// - Nextflow binds the common ancestor of all paths that a task uses, which may be a whole home
 ///   directory. That is replaced by the mount, the task's input files and its `bin` folders.
 final class BindPlanner {

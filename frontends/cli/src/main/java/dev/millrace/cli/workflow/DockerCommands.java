@@ -19,7 +19,9 @@ import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// The commands of `docker` and `podman`. Thread-safe.
+/// Emulates the `docker` and `podman` commands that a workflow engine calls under `millrace
+/// workflow`. `run` starts a job on the cluster, and commands such as `ps`, `stop` and `inspect`
+/// act on those jobs. Thread-safe.
 final class DockerCommands {
   /// The release of Docker whose command line this follows.
   private static final String VERSION = "24.0.0";
@@ -97,7 +99,8 @@ final class DockerCommands {
       case "wait", "container wait" ->
           rest.forEach(name -> call.println(container(name).exit().join().toString()));
       case "stats", "container stats" -> {
-        // cwltool asks for a share of this PC's memory. 'millrace jobs' has the real figures.
+        // Print nothing. cwltool asks for the container's share of this PC's memory, but the step
+        // runs elsewhere. 'millrace jobs' has the real figures.
       }
       case "version", "info", "system info" -> describe(QUERY.parse(rest), call);
       default ->

@@ -149,7 +149,8 @@ final class DockerRun {
         .toList();
   }
 
-  /// A name without a value passes on the caller's variable, if it is set.
+  /// Applies one `--env` value, `NAME=VALUE` or `NAME`. A name without a value passes on the
+  /// caller's variable, if it is set.
   static void addVariable(ContainerRequest request, String text, Map<String, String> variables) {
     String[] parts = text.split("=", 2);
     String value = parts.length == 2 ? parts[1] : variables.get(text);
@@ -246,7 +247,8 @@ final class DockerRun {
     return Path.of(path).normalize().toString();
   }
 
-  /// Nextflow expresses cores as CPU shares, 1,024 for each.
+  /// Returns the number of cores from the first of `--cpus`, `--cpu-quota`, `--cpuset-cpus` and
+  /// `--cpu-shares` that is given. Nextflow expresses cores as CPU shares, 1,024 for each.
   private static Optional<Double> cores(ToolOptions.Parsed parsed) {
     double period = positive(parsed, "--cpu-period").orElse(DEFAULT_PERIOD_MICROS);
     return positive(parsed, "--cpus")
@@ -268,7 +270,8 @@ final class DockerRun {
     return count;
   }
 
-  /// Docker treats 0 and -1 as no limit.
+  /// Parses a numeric option. Returns empty if it is absent or not positive, because Docker treats
+  /// 0 and -1 as no limit.
   static Optional<Double> positive(ToolOptions.Parsed parsed, String option) {
     return parsed
         .value(option)

@@ -10,9 +10,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// The variables and options that make each engine use containers, and size its work by the cluster
-/// instead of this PC. Variables are set for all engines, so they also reach one that a script
-/// starts. The user's own settings take precedence.
+/// Builds the environment variables and options that make a workflow engine, such as Nextflow, use
+/// containers, and size its work by the cluster instead of this PC. Variables are set for all
+/// engines, so they also reach an engine that a script starts. The user's own settings take
+/// precedence.
 final class EngineSetup {
   /// The variable that holds the run's ID.
   static final String RUN_VARIABLE = "MILLRACE_WORKFLOW_RUN";
@@ -83,10 +84,11 @@ final class EngineSetup {
     all.putIfAbsent("NXF_EXECUTOR_CPUS", Integer.toString(cores));
     all.putIfAbsent("NXF_EXECUTOR_QUEUESIZE", Integer.toString(cores));
     all.putIfAbsent("NXF_EXECUTOR_MEMORY", memoryBytes / ByteUnits.MIB + " MB");
-    // The mount stores a file when it is closed, so a crash would lose the record of finished
-    // tasks.
+    // Keep Nextflow's record of finished tasks outside the mount. The mount stores a file only when
+    // it is closed, so a crash would lose that record.
     all.putIfAbsent("NXF_CACHE_DIR", standIns.folder().resolveSibling("nextflow").toString());
-    // Placeholders must not get into a cache that the real Singularity uses.
+    // Use a separate image cache. The emulated Singularity writes placeholder files instead of
+    // images, and these must not get into a cache that the real Singularity uses.
     for (String tool : List.of("SINGULARITY", "APPTAINER")) {
       all.put("NXF_" + tool + "_CACHEDIR", mount.resolve(".singularity").toString());
       all.remove("NXF_" + tool + "_LIBRARYDIR");
@@ -127,7 +129,8 @@ final class EngineSetup {
       case NEXTFLOW -> command.addAll(1, List.of("-c", nextflowConfig().toString()));
       case SNAKEMAKE -> addSnakemake(command, cores, largestCores);
       case CWLTOOL -> {
-        // For a checksum, cwltool would download every output.
+        // Turn checksums off unless the user asked for them, because cwltool would download every
+        // output to compute them.
         if (!has(typed, "--compute-checksum|--provenance")) {
           command.add(1, "--no-compute-checksum");
         }

@@ -30,8 +30,8 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// Uploads what steps read from this PC, among the account's job inputs. A file or folder is
-/// uploaded once in a run, and again if it has changed or the run lasts for days. Thread-safe.
+/// Uploads the local files that workflow steps read, to the bucket for job inputs. A file or folder
+/// is uploaded once in a run, and again if it has changed. Thread-safe.
 final class LocalUploads {
   static final int MAX_FILES = 10_000;
   static final long MAX_BYTES = 256 * ByteUnits.MIB;

@@ -11,7 +11,9 @@ import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// What the wrapper script `.command.run` says about each running Nextflow task. Thread-safe.
+/// Learns about running Nextflow tasks by parsing `.command.run`, the wrapper script that Nextflow
+/// writes into each task's folder. It gives the task's name, its `bin` folders, and whether it runs
+/// in a container. Thread-safe.
 final class NextflowTasks {
   /// The variable in which Nextflow gives a container its task's folder.
   static final String FOLDER_VARIABLE = "NXF_TASK_WORKDIR";
@@ -40,7 +42,10 @@ final class NextflowTasks {
     this.localSteps = localSteps;
   }
 
-  /// Follows the files that a wrapper creates in the mount when its task begins and ends.
+  /// Handles a file that was created in the mounted workflow folder. A wrapper creates
+  /// `.command.begin` when its task starts, and `.exitcode` when it ends.
+  ///
+  /// @param inner the file's path relative to the workflow folder
   void fileCreated(String inner) {
     Path file = folder.root().resolve(inner);
     if (file.endsWith(".command.begin")) {

@@ -17,8 +17,10 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// The commands of `singularity` and `apptainer`. Engines pull an image into a file and then run
-/// that file, so `pull` writes a placeholder that contains the image's reference. Thread-safe.
+/// Emulates the commands of `singularity` and `apptainer` for a workflow engine, such as Snakemake,
+/// that runs under `millrace workflow`. Each container runs as a job in the cluster, called a
+/// *step*. Engines pull an image into a file and then run that file, so `pull` writes a placeholder
+/// that contains the image's reference. Thread-safe.
 final class SingularityCommands {
   private static final String SCHEME = "docker://";
   private static final String PLACEHOLDER = "# A placeholder written by 'millrace workflow' for\n";
@@ -161,8 +163,9 @@ final class SingularityCommands {
     return request;
   }
 
-  /// Singularity passes on the whole environment. A step's variables are stored with its job, so
-  /// only those that the engine has set are passed on, and the user's tokens stay on this PC.
+  /// Adds the step's environment variables. The real Singularity passes on the whole environment.
+  /// But a step's variables are stored with its job, so only those that the engine has set are
+  /// passed on, and the user's tokens stay on this PC.
   private void addVariables(ContainerRequest request, ToolOptions.Parsed parsed, StandInCall call) {
     if (Set.of("--cleanenv", "--containall", "--compat").stream().noneMatch(parsed::flag)) {
       call.variables()

@@ -36,7 +36,7 @@ final class StandIns implements AutoCloseable {
   private static final List<String> TOOLS =
       List.of("docker", "podman", "singularity", "apptainer", LOCAL_STEP);
 
-  /// Each call takes two threads. Further calls wait.
+  /// The maximum number of concurrent calls, each of which takes two threads. Further calls wait.
   private static final int MAX_CALLS = 2048;
 
   private final Path folder;
@@ -67,7 +67,8 @@ final class StandIns implements AutoCloseable {
       Files.setPosixFilePermissions(write("bin/" + tool, resource("stand-in.sh")), ownerOnly);
     }
     if (!Files.isExecutable(bin().resolve(LOCAL_STEP))) {
-      // The engine would silently use the real Docker, or none.
+      // Without executable stand-ins, the workflow engine would silently use the real Docker, or
+      // none.
       throw new IOException("programs can't be run from this file system");
     }
     Process mkfifo = new ProcessBuilder("mkfifo", folder.resolve("requests").toString()).start();

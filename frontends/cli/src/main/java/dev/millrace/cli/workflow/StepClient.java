@@ -24,9 +24,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 
-/// The calls that run a step, repeated while the cluster is unreachable or busy. An engine treats
-/// any failure as the step's own, and would give up hours of work over a restarted gateway.
-/// Thread-safe.
+/// Submits, awaits and cancels workflow steps (containers that run as jobs), retrying while the
+/// cluster is unreachable. A workflow engine treats any failure as the step's own, and would give
+/// up hours of work over a restarted gateway. Thread-safe.
 final class StepClient {
   /// The server cancels a step once this process has been unreachable for this long. After a crash,
   /// the guard process cancels it immediately.
@@ -78,7 +78,8 @@ final class StepClient {
         .findFirst();
   }
 
-  /// The server rewrites the keys of uploaded files, so binds in system buckets are left out.
+  /// Whether two requests describe the same step. Bind mounts in system buckets aren't compared,
+  /// because the server rewrites the keys of uploaded files.
   private static boolean isSame(Step one, Step other) {
     return one.name().equals(other.name())
         && one.arguments().equals(other.arguments())

@@ -3,7 +3,7 @@ package dev.millrace.cli.workflow;
 import java.util.List;
 import java.util.Optional;
 
-/// Chooses the names under which steps appear in `millrace jobs`.
+/// Chooses the names under which workflow steps appear in `millrace jobs`.
 final class StepNames {
   /// The folder at which miniwdl binds a task's files.
   static final String MINIWDL_FOLDER = "/mnt/miniwdl_task_container/work";
@@ -12,7 +12,8 @@ final class StepNames {
 
   private StepNames() {}
 
-  /// The name of the engine's task if that is known, and otherwise the start of the command.
+  /// Returns the name of the workflow engine's task if that is known, and otherwise the container's
+  /// name or the start of its command.
   static String of(ContainerRequest request, NextflowTasks nextflow) {
     return shorten(
         nextflow

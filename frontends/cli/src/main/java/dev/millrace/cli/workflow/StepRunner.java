@@ -32,7 +32,9 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// Runs containers as steps, and waits for them. Thread-safe.
+/// Runs each container that a workflow engine starts as a job in the cluster, called a *step*, and
+/// waits for it. The engine works in a FUSE mount of a stored folder, and the step reads and writes
+/// that same folder in the store. Thread-safe.
 final class StepRunner {
   /// Docker's exit status for a container that could not be run.
   static final int NOT_RUN = 125;
@@ -183,7 +185,8 @@ final class StepRunner {
                     && keys.stream().anyMatch((folder.stored().path() + path)::startsWith));
   }
 
-  /// A step reads its standard input from a stored file, so a pipe is read to its end first.
+  /// Returns the stored file from which the step reads its standard input, if it has any. A step
+  /// can only read a stored file, so a pipe is first read to its end and uploaded.
   private Optional<ObjectRef> input(StandInCall call) {
     StandInCall.Descriptor input = call.input();
     boolean knownEngine =
@@ -250,8 +253,9 @@ final class StepRunner {
         run.timeLimit().map(Duration::toMillis).orElse(limits.timeMillis()));
   }
 
-  /// CWL and WDL declare the least memory that a step needs, and normally enforce no limit. Their
-  /// engines pass the figure on only because [EngineSetup] asks them to.
+  /// Whether the requested memory is a minimum instead of a limit. CWL and WDL declare the least
+  /// memory that a step needs, and normally enforce no limit. Their engines pass the figure on only
+  /// because [EngineSetup] asks them to.
   private boolean isMemoryMinimum(ContainerRequest request) {
     Path cwlIds = standIns.folder().resolve(EngineSetup.CWL_ID_FOLDER);
     return request.idFile.filter(file -> file.startsWith(cwlIds)).isPresent()

@@ -37,12 +37,15 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Runs a workflow engine in a stored folder, with each of its containers as a job.
+/// Implements `millrace workflow`, which mounts a stored folder and runs a workflow engine, such as
+/// Nextflow or Snakemake, in it. Each container that the engine starts runs as a job in the
+/// cluster.
 public final class WorkflowCommand implements Command {
   private static final String DEFAULT_IMAGE = "--default-image";
   private static final String MOUNT_POINT = "--mount-point";
 
-  /// Long enough for the masters to elect a leader, or for a node to restart.
+  /// How long the mount waits for the store. It is long enough for the masters to elect a leader,
+  /// or for a node to restart.
   private static final Duration MOUNT_TIMEOUT = Duration.ofMinutes(2);
 
   private static final int MAX_NAME_CHARS = 40;
@@ -231,7 +234,8 @@ public final class WorkflowCommand implements Command {
         new MountPoint(base.resolve("millrace/workflows").resolve(name)).path(), "XDG_STATE_HOME");
   }
 
-  /// Engines put these paths into shell commands and lists without quoting them.
+  /// Fails if a path contains spaces or special characters, because engines put these paths into
+  /// shell commands and lists without quoting them.
   private static Path usable(Path folder, String setting) {
     if (!folder.toString().matches("[\\p{L}\\p{N}_./@+-]+")) {
       throw MillraceException.invalid(

@@ -22,8 +22,9 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 
-/// This PC's files as the engine sees them. Paths inside the mount are served from its tree,
-/// without going through the kernel. Thread-safe.
+/// Gives access to this PC's files as a workflow engine sees them, including the stored folder that
+/// `millrace workflow` has mounted. Paths inside the mount are served directly from `tree`, without
+/// going through the kernel. Thread-safe.
 ///
 /// @param root the mount point, without symbolic links
 /// @param stored the folder that is mounted there
@@ -39,7 +40,8 @@ record WorkflowFolder(Path root, ObjectName stored, BucketTree tree) {
     return real.startsWith(root);
   }
 
-  /// The path in the tree of a path inside the mount.
+  /// Converts an absolute path inside the mount to a path relative to the mount point, as `tree`
+  /// expects it.
   String inner(Path real) {
     return root.relativize(real).toString();
   }

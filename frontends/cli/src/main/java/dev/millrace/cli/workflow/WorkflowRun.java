@@ -16,7 +16,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/// Runs the engine in a mounted folder, and serves the calls of its stand-ins until it exits.
+/// Runs a workflow engine in a mounted folder until it exits. Meanwhile it serves the calls of the
+/// *stand-ins*, the scripts that replace `docker` and similar tools on the engine's `PATH`, by
+/// running each container as a job (a *step*).
 final class WorkflowRun {
   /// Singularity's exit status for its own failures.
   private static final int SINGULARITY_FAILED = 255;

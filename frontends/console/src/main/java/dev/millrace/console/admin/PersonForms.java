@@ -13,6 +13,8 @@ import java.util.Optional;
 final class PersonForms {
   private PersonForms() {}
 
+  /// Registers the routes of the forms.
+  ///
   /// @param accountPath the path template of an account's page
   static void addTo(Routes routes, String accountPath) {
     routes.post(accountPath + "/profile", PersonForms::setProfile);

@@ -72,6 +72,8 @@ public final class SettingsPages {
   ///   node
   public record View(List<Entry> buckets, Optional<Long> domains) {}
 
+  /// The dialog that sets a bucket's storage policy. `domains` is the number of failure domains
+  /// that can hold a copy.
   public record Copies(Bucket bucket, long domains) {}
 
   private SettingsPages() {}

@@ -132,6 +132,9 @@ final class EcgStrips {
         EcgStrip.SECONDS / 2.0);
   }
 
+  /// Adds a strip for the event at `seconds`, unless the strip for the worst finding already shows
+  /// that event.
+  ///
   /// @param before how many seconds the strip shows before the event
   private void add(String title, double seconds, double before) {
     if (strips.stream()

@@ -27,8 +27,8 @@ import java.util.stream.Stream;
 
 /// The events in an analysis result that its charts can jump to. The worst *episodes* (periods in
 /// which a vital sign was outside its limits) come first. They are followed by annotations and
-/// notable periods of an ECG, such as those without a signal. If there are too many of the latter,
-/// the longest are kept. Not thread-safe.
+/// notable periods of an ECG, such as those without a signal. If there are too many annotations and
+/// ECG periods, the longest are kept. Not thread-safe.
 public final class Events {
   private static final int MAX_SHOWN = 200;
   private static final int MAX_READ_ROWS = 1_000_000;

@@ -56,6 +56,7 @@ public final class Figures {
     return value.map(FindingFormatter::number).orElse("–");
   }
 
+  /// Formats a value rounded to a whole number. A missing value is shown as a dash.
   public static String whole(Optional<Double> value) {
     return tenths(value.map(Math::rint));
   }

@@ -74,6 +74,7 @@ public final class FormatQuestionField {
         .findFirst();
   }
 
+  /// Whether any file that raised the question still lacks an answer.
   public boolean open() {
     return files.stream().map(this::answer).anyMatch(Optional::isEmpty);
   }

@@ -116,6 +116,9 @@ public final class BackupRestoreFlow {
         files.choices().equals(Optional.of(chosen)));
   }
 
+  /// Polls a dry run. Starts the real restore if the finished dry run needs no confirmation, or
+  /// shows nothing beyond what the user has confirmed. Otherwise, responds with the preview dialog.
+  ///
   /// @param isRecheck whether this dry run rechecks a preview that the user has confirmed
   private void show(String id, boolean isRecheck) {
     BackupTask task = task(id);

@@ -28,8 +28,9 @@ record ClientTarget(String url, List<X509Certificate> chain) {
     return Url.parse(url).orElseThrow().host();
   }
 
-  /// Whether a client that checks host names will accept the certificate. A self-signed certificate
-  /// lacks the names and addresses that the node was given after its first start.
+  /// Whether a client that checks host names will accept the certificate. It may not, because a
+  /// self-signed certificate lacks any names and addresses that the node was given after its first
+  /// start.
   boolean certificateCoversHost() {
     if (chain.isEmpty()) {
       return true;

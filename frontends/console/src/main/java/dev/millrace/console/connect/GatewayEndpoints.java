@@ -25,12 +25,17 @@ public record GatewayEndpoints(Supplier<List<X509Certificate>> privateChain, S3A
     PROXIED
   }
 
+  /// Returns the address and certificates for the HTTP API.
+  ///
   /// @param console the console's URL in the browser
   /// @param proxied whether the browser came through a reverse proxy
   ClientTarget api(String console, boolean proxied) {
     return target(console, proxied);
   }
 
+  /// Returns the address and certificates for S3. If S3 is on the console's host and there is no
+  /// proxy, this is the browser's host with the S3 port.
+  ///
   /// @param advertised the S3 URL according to the node's settings
   ClientTarget s3(String console, boolean proxied, String advertised) {
     if (proxied || s3Address != S3Address.SAME_HOST) {

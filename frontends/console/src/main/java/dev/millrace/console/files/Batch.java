@@ -31,6 +31,8 @@ record Batch(List<Listed> entries, Map<String, String> next, List<Listed> covere
   /// Changes are sent concurrently so that they can share a catalog commit.
   private static final int CONCURRENT_CHANGES = 16;
 
+  /// Reads the batch at the position that a form specifies.
+  ///
   /// @param form contains the batch's position, except in the first request
   /// @param includeDeleted whether to include keys whose newest version is a delete marker
   static Batch read(Files files, Selection selection, Form form, boolean includeDeleted) {

@@ -95,8 +95,8 @@ public record Listing(
     return new Listing(folders, markers, false, next(page));
   }
 
-  /// Checks only the first page of versions. A folder with more is assumed to contain deleted
-  /// files.
+  /// Whether a folder may contain deleted files. Only its first page of versions is checked, so a
+  /// folder with more versions is assumed to contain some.
   private static boolean mayHaveDeleted(Files files, Folder folder) {
     ListPage first = TrashRows.sample(files, folder);
     return first.next().isPresent() || TrashRows.markers(first).findAny().isPresent();

@@ -26,7 +26,8 @@ import java.util.stream.Stream;
 
 /// Renames or moves a selection, asking for confirmation if a file would be replaced or access
 /// would change. The store completes a move on its own, and the browser only polls its progress. A
-/// large selection is split into several moves, which the browser starts one after another.
+/// large selection is split into several moves (*parts*, see `Renames`), which the browser starts
+/// one after another.
 public final class MoveForm {
   /// The maximum number of entries in each of the dialog's lists.
   public static final int MAX_SHOWN = 100;
@@ -205,8 +206,9 @@ public final class MoveForm {
             "effects", plan.effects().size(), plan.effects().stream().map(Effect::text).toList()));
   }
 
-  /// Returns the catalog position after which changed files are skipped (see `ChangePreview`). A
-  /// move without a dialog needs none, because it replaces nothing.
+  /// Returns the catalog position at which the user saw the preview. Files that changed after it
+  /// are skipped (see `ChangePreview`). A move without a dialog needs no cutoff, because it
+  /// replaces nothing.
   private Optional<Long> cutoff() {
     return preview.isConfirmed() ? preview.cutoff() : Optional.empty();
   }

@@ -7,7 +7,7 @@ import java.util.Locale;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 
-/// Sorts names in natural order.
+/// Sorts names in natural order, in which `bed2` comes before `bed10`.
 public final class NaturalNameOrder {
   private static final Pattern ACCENTS = Pattern.compile("\\p{Mn}+");
   private static final Pattern NUMBER = Pattern.compile("0*([0-9]+)");
@@ -26,8 +26,8 @@ public final class NaturalNameOrder {
   public static String sortKey(String name) {
     String letters =
         ACCENTS.matcher(Normalizer.normalize(name, Normalizer.Form.NFKD)).replaceAll("");
-    // Make the dot sort first, so that `a.txt` precedes longer names. Prefix each number with its
-    // length.
+    // Make the dot sort first, so that `a.txt` precedes `a-b.txt`. Prefix each number with its
+    // length, so that shorter numbers sort first.
     return NUMBER
         .matcher(letters.toLowerCase(Locale.ROOT).replace('.', '\0'))
         .replaceAll(number -> "0" + (char) ('a' + number.group(1).length()) + number.group(1));

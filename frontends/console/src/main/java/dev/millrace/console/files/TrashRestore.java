@@ -22,8 +22,8 @@ import java.util.stream.Stream;
 
 /// Restores a selection from the trash, one [Batch] per request. A deleted file is hidden by a
 /// delete marker on top of its versions. Restoring removes that marker, so the file keeps its
-/// versions and dates. For a folder, this class restores the files that the folder's most recent
-/// deletion removed.
+/// versions and dates. If a folder is selected, only the files removed by its most recent deletion
+/// are restored.
 final class TrashRestore {
   private final ConsoleRequest request;
   private final Form form;
@@ -142,7 +142,8 @@ final class TrashRestore {
                 new ObjectKey(Listing.freePath(files, bucket, key)), Optional.of(it.in(bucket))));
   }
 
-  /// Returns false if no file came back, because the versions under the marker have expired.
+  /// Restores one file. Returns false if no file came back, because the versions under its delete
+  /// marker have expired.
   private boolean restore(Listed newest, Arrival arrival) {
     arrival
         .source()

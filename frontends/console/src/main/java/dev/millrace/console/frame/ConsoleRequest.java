@@ -106,7 +106,7 @@ public final class ConsoleRequest {
     return caller;
   }
 
-  /// Returns the store, with the rights of the caller.
+  /// Returns the store, with the permissions of the caller.
   public Millrace millrace() {
     return access.as(caller);
   }

@@ -68,6 +68,8 @@ final class DecoderProcess {
     }
   }
 
+  /// Creates a decoder, whose process starts with the first conversion.
+  ///
   /// @param timeLimit the time allowed for converting one image, and separately for waiting for the
   ///   decoder
   DecoderProcess(Sandbox sandbox, Supplier<Duration> timeLimit) {

@@ -49,7 +49,8 @@ public final class FieldValues {
   }
 
   /// Whether the user changed any of these fields, none of which may be a checkbox. A field that
-  /// the page left out counts as unchanged.
+  /// the page left out counts as unchanged: `form.checked` only tests whether the field was
+  /// submitted.
   boolean changed(Form form, String... names) {
     return Stream.of(names)
         .anyMatch(name ->

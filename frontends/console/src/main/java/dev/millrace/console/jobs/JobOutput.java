@@ -77,8 +77,8 @@ public final class JobOutput {
     try {
       return JobPages.url(request.jobs().submit(job.apply(policy)).job().id());
     } catch (MillraceException e) {
-      // A balancer of release 0.6 rejects the request as invalid. A request that really is invalid
-      // fails again in the same way.
+      // Retry without a policy, because a balancer of release 0.6 rejects a request that has one as
+      // invalid. A request that really is invalid fails again in the same way.
       if (e.code() != ErrorCode.UNSUPPORTED && e.code() != ErrorCode.INVALID_ARGUMENT) {
         throw e;
       }

@@ -31,6 +31,8 @@ public final class ProgramForm {
   private final Optional<ArgumentFields> arguments;
   private final FieldValues fields = new FieldValues();
 
+  /// Creates the form's fields for one program.
+  ///
   /// @param choice the selected entry in the list of programs
   /// @param base the job or rule that the form is filled in from
   /// @param rule whether the form is for a rule, which always has one result for each file

@@ -82,7 +82,8 @@ public final class RuleForm {
     this.options = present.flatMap(RuleDefinition::options).orElse(RuleOptions.USUAL);
     this.templates = new Templates(request.millrace()).list();
     String path = folder.map(Folder::path).orElse("");
-    // A bucket's root has no sibling folder to suggest for the results.
+    // The suggested output folder is a sibling of the input folder, such as `scans-results/` for
+    // `scans/`. A bucket's root has no sibling, so it gets no suggestion.
     String outputNameBase = folder.filter(it -> !it.prefix().isEmpty()).isPresent() ? path : "";
     fields
         .put("name", path.replaceAll("[^A-Za-z0-9]+", "-").replaceFirst("(?<=^.{64}).*|-$", ""))
@@ -107,7 +108,8 @@ public final class RuleForm {
     routes.post("/jobs/{id}/automate", request -> ofJob(request, request.path("id")).submit());
     routes.get("/rules/{name}/edit", request -> ofRule(request, request.path("name")).show());
     routes.post("/rules/{name}/edit", request -> ofRule(request, request.path("name")).submit());
-    // Pages of release 0.6 load the program's fields from this address.
+    // Browser tabs that were opened under release 0.6 still load the program's fields from this
+    // address.
     routes.get(
         "/files/{bucket}/rule-options",
         request -> request.fragment("rules/options", ofFolder(request)));

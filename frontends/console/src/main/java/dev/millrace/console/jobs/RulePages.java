@@ -39,7 +39,7 @@ public final class RulePages {
     RuleForm.addTo(routes);
     routes.post("/rules/{name}/owner", RulePages::changeOwner);
     routes.get("/rules/{name}/orphans", RulePages::orphans);
-    // Pages of release 0.6 open this dialog before they post.
+    // Browser tabs that were opened under release 0.6 still request this dialog before they post.
     routes.get(
         "/rules/{name}/prune",
         request ->

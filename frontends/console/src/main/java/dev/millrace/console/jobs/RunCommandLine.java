@@ -19,7 +19,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// The `millrace run` command that repeats a job, quoted for a shell. Pure.
+/// The `millrace run` command that repeats a job, quoted for a shell.
 ///
 /// @param caveat what the user should check before running the command, or an empty string
 public record RunCommandLine(String text, String caveat) {
@@ -29,7 +29,8 @@ public record RunCommandLine(String text, String caveat) {
           "set", "cd", "export", "source", "mkdir", "trap", "umask", "ulimit", "for", "case",
           "esac", "done", "fi", "read", "test", "true", "echo", "printf", "sleep");
 
-  /// Comments, quoted text, assignments and the words that can precede a command's name.
+  /// Matches the text that is removed before looking for a program's name: comments, quoted text,
+  /// `${…}` expansions, and keywords such as `then` or `exec` that can precede a command's name.
   private static final Pattern NOISE =
       Pattern.compile(
           "(?<!\\S)#.*|'[^']*+'|\"[^\"]*+\"|\\$\\{[^}]*+\\}"

@@ -18,7 +18,9 @@ public final class TerminalText {
   /// @param classes the CSS classes, or an empty string for plain text
   public record Span(String text, String classes) {}
 
-  /// @param colour an index into [#COLOURS], or -1 for the default
+  /// The style of a character.
+  ///
+  /// @param colour an index into `COLOURS`, or -1 for the default
   private record Style(int colour, boolean bold) {
     static final Style PLAIN = new Style(-1, false);
 
@@ -124,6 +126,8 @@ public final class TerminalText {
     column = Math.clamp(nextColumn, 0, lines.get(row).size() + MAX_GAP);
   }
 
+  /// Erases part of the current line.
+  ///
   /// @param part 0 erases from the cursor to the end of the line, 1 up to the cursor, and 2 all
   private void erase(int part) {
     List<Cell> line = lines.get(row);

@@ -25,6 +25,8 @@ final class OpenStreams {
   @GuardedBy("this")
   private final List<Permit> open = new ArrayList<>();
 
+  /// Grants a permit for a new stream.
+  ///
   /// @throws MillraceException BUSY
   synchronized Permit admit(String account) {
     List<Permit> own = open.stream().filter(it -> it.account.equals(account)).toList();

@@ -21,6 +21,7 @@ import java.util.stream.Stream;
 /// @param closed whether public access through S3 is blocked
 public record GettingStartedChecklist(
     FirstDayOperations.FirstDay state, boolean backedUp, boolean invited, boolean closed) {
+  /// The number of steps in the checklist.
   public static final int COUNT = 5;
 
   static void addTo(Routes admin) {
@@ -87,6 +88,7 @@ public record GettingStartedChecklist(
     return !state.publicUrl().isEmpty() && !Hosts.isLoopbackUrl(state.publicUrl());
   }
 
+  /// Returns the number of completed steps.
   public long done() {
     return Stream.of(state.keySaved(), backedUp, reachable(), invited, closed)
         .filter(it -> it)

@@ -73,8 +73,8 @@ public record FileExpiry(Link link, long millis, long keepMillis, boolean byLife
                 < link.expiresMillis().orElse(Long.MAX_VALUE) - TOLERANCE.toMillis());
   }
 
-  /// Extends the retention of the files in the requested link, and responds with a note that
-  /// replaces the offer to do so.
+  /// Handles the button that postpones the expiry of a link's files. It extends their retention,
+  /// and responds with a confirmation that replaces the button.
   static void keep(ConsoleRequest request) {
     Link link =
         request.call(LinkOperations.GET_LINK, new LinkOperations.LinkId(request.path("id")));

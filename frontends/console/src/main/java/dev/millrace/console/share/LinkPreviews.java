@@ -6,6 +6,8 @@ import java.util.regex.Pattern;
 /// Recognises the programs that fetch a link to show a preview of it in a chat. Many accept any
 /// media type, as `curl` does, and would get the file and use up a download.
 final class LinkPreviews {
+  /// Matches the `User-Agent` of preview fetchers: generic words such as `preview` or `crawler`, a
+  /// `compatible; …bot` comment, or the name of a known chat service.
   private static final Pattern AGENTS =
       Pattern.compile(
           "preview|unfurl|crawler|opengraph|externalhit|pagerenderer|compatible;[^)]{0,100}bot|"

@@ -265,7 +265,8 @@ public final class SharePages {
     Problem problem = Problem.of(failure);
     ErrorCode code = failure.code();
     if (code == ErrorCode.UNAUTHENTICATED || code == ErrorCode.TOO_MANY_REQUESTS) {
-      // With the scheme Basic, the browser would show its own dialog in place of the form.
+      // A 401 response needs an authentication scheme. Don't use `Basic`, because the browser would
+      // then show its own password dialog in place of the form.
       request.header("WWW-Authenticate", "Cookie");
       String text = exchange.method().equals("POST") ? sentences(failure) : "";
       request.page(problem.status(), "share/locked", new SharePageContent.Locked(thisPage(), text));

@@ -44,7 +44,7 @@ public record BarChart(String title, List<Bar> bars) {
         table.columns().get(column).name() + " by " + table.columns().getFirst().name(), bars);
   }
 
-  /// NULL, NaN and infinity get no bar.
+  /// Parses a cell. NULL, NaN and infinity count as 0, so they get no bar.
   private static double number(String cell) {
     double value = Numbers.parse(cell, '.');
     return Double.isNaN(value) ? 0 : value;

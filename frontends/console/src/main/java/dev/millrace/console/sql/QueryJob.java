@@ -31,6 +31,8 @@ import java.util.stream.IntStream;
 /// @param table the result, or empty if it isn't ready, has expired or is too large to show
 public record QueryJob(JobSummary summary, Query query, Optional<ResultTable> table) {
   private static final long MAX_BYTES = 8 * ByteUnits.MIB;
+
+  /// Matches one token of a query: a word, a quoted name or string, or any other single character.
   private static final Pattern WORD = Pattern.compile("[\\p{L}\\p{N}_]+|\"[^\"]*\"|'[^']*'|\\S");
 
   static QueryJob of(ConsoleRequest request, JobId id) {

@@ -167,8 +167,9 @@ public final class S3Call {
     requestForConditions = requestForConditions.with(headers);
   }
 
-  /// Checks the permissions again, as the access key has them now. A client could otherwise delay
-  /// its body until its key has been revoked, or until another user has a bucket with this name.
+  /// Checks the permissions again, using those that the access key has now. Otherwise a client
+  /// could delay its body, and have the request carried out after its key was revoked, or after
+  /// another user created a bucket with this name.
   public void recheckPermissions() {
     if (caller.signedIn()) {
       caller = signer.present(access);
@@ -193,8 +194,8 @@ public final class S3Call {
     this.action = Optional.of(action);
   }
 
-  /// Returns the operation's main action, as allowed by `begin`, or fails with `AccessDenied` if it
-  /// hasn't been allowed.
+  /// Returns the operation's main action, as allowed by `permitMainAction`, or fails with
+  /// `AccessDenied` if it hasn't been allowed.
   S3Action permittedAction() {
     return action.orElseThrow(S3Error.ACCESS_DENIED::exception);
   }
@@ -298,8 +299,8 @@ public final class S3Call {
             .orElseGet(() -> new Response(status, responseHeaders, EMPTY)));
   }
 
-  /// Overrides the bodiless response that the handler will send. `respond` builds the replacement
-  /// from the response headers. Form uploads use this to send a redirect, for example.
+  /// Overrides the bodiless response that the handler will send. The function `response` builds the
+  /// replacement from the response headers. Form uploads use this to send a redirect, for example.
   public void replaceResponse(Function<Map<String, String>, Response> response) {
     ownResponse = Optional.of(response);
   }

@@ -31,7 +31,9 @@ public final class FormUpload {
   /// The limit for the total size of the fields before the file.
   private static final int FIELDS_BYTES = 20 << 10;
 
-  /// Matches the form fields that become headers of the `PutObject` request.
+  /// Matches the form fields that become headers of the `PutObject` request. The lookahead excludes
+  /// the `x-amz-` fields that describe the signature or the body's encoding, and
+  /// `x-amz-copy-source`, which would turn the upload into a copy.
   private static final Pattern HEADER =
       Pattern.compile(
           "cache-control|content-(type|disposition|encoding|language|md5)|expires|x-amz-(?!(algorithm|credential|date|signature|content-sha256|trailer|copy-source)$).*");

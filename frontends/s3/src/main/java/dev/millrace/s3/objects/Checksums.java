@@ -134,6 +134,8 @@ final class Checksums {
     return result;
   }
 
+  /// Multiplies two polynomials modulo the CRC's polynomial. The bits are in reflected order, so
+  /// `one`, the polynomial 1, is the highest bit.
   private static long multiply(long left, long right, long one, long polynomial) {
     long product = 0;
     long term = right;

@@ -20,6 +20,10 @@ record Capacity(int slots, int places) {
 
   private static final int PLACES_PER_SLOT = 3;
 
+  /// Computes the capacity. There is one slot for each permitted core, but no more than leaves
+  /// memory for one waiting task, and at least one. The remaining memory decides the number of
+  /// places, up to three for each slot.
+  ///
   /// @throws MillraceException INVALID_ARGUMENT when not even one task fits
   static Capacity of(VolunteerLimits limits, Slots process) {
     long tasksFittingInMemory = (limits.memoryBytes() - PROCESS_BYTES) / TASK_BYTES;

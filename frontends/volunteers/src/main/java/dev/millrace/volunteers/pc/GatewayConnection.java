@@ -92,7 +92,8 @@ final class GatewayConnection implements AutoCloseable {
         .daemon()
         .name("volunteer-task")
         .start(() -> {
-          // A cancelled task may still have its memory when the next one arrives.
+          // Wait for a permit, because a cancelled task may still hold its memory when the next one
+          // arrives.
           taskPermits.acquireUninterruptibly();
           try {
             task.run();

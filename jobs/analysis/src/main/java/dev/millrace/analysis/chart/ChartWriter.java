@@ -312,7 +312,8 @@ public final class ChartWriter {
     private void advanceTo(long micros) throws IOException {
       if (micros >= gatheredEndMicros) {
         appendAggregateToLevelAbove();
-        // Most entries follow without a gap, and need no division.
+        // An entry usually falls in the very next interval, whose start is known without a
+        // division.
         gatheredEndMicros =
             aboveWidthMicros
                 + (micros < gatheredEndMicros + aboveWidthMicros

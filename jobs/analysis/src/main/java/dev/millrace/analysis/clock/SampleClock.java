@@ -46,7 +46,14 @@ public record SampleClock(double perSecond, long stepMicros, double shared, long
   /// The interval from one timestamp to the next, and the number of samples in that interval.
   private record Step(long micros, int samples) {}
 
-  /// Estimates the sampling rate of a series from its first rows, excluding gaps.
+  /// Estimates the sampling rate of a series from its first rows. The rows are sorted first if more
+  /// than a quarter of them go back in time.
+  ///
+  /// Normally, the rate is the mean over the regular steps, which are those shorter than 1.9 times
+  /// the median. Longer steps are gaps. But if the rows come in bursts, or drift from that rate by
+  /// more than `MAX_DRIFT` samples, they are taken to have been timestamped on arrival. A step then
+  /// counts as a mere delay if it is at most three times as long as the fifth longest step under
+  /// two seconds.
   public static SampleClock of(List<Sample> written) {
     long backwardSteps =
         IntStream.range(1, written.size())
@@ -137,7 +144,9 @@ public record SampleClock(double perSecond, long stepMicros, double shared, long
         : rate;
   }
 
-  /// Returns this clock with its rate corrected using all rows of the table.
+  /// Returns this clock with its rate corrected using all rows of the table. The rate changes only
+  /// if no timestamps are shared, the row count differs from the expected one by more than one
+  /// sample plus the jitter, and the correction is less than 1%.
   ///
   /// @param steps the number of intervals between consecutive rows that are not gaps
   /// @param micros the total length of those intervals
@@ -186,9 +195,13 @@ public record SampleClock(double perSecond, long stepMicros, double shared, long
     return (double) micros * perSecond / 1e6;
   }
 
-  /// Whether samples are missing between two timestamps that are `micros` apart. An export with a
-  /// fixed number of significant digits rounds more coarsely as the time grows. A longer step is
-  /// therefore not a gap if it is a power of ten and has enough rows to fill it.
+  /// Whether samples are missing between two timestamps that are `micros` apart. A gap is longer
+  /// than the jitter, and more than 1.5 times both the last regular step and the sampling interval.
+  ///
+  /// There is one exception. An export with a fixed number of significant digits rounds more
+  /// coarsely as the time grows: with four digits, the step changes from 1 ms to 10 ms at 10
+  /// seconds. A longer step is therefore not a gap if it is a power of ten, and there are rows for
+  /// about half of its samples or more.
   ///
   /// @param usualMicros the last step that was not a gap
   /// @param rows the number of rows with the earlier timestamp

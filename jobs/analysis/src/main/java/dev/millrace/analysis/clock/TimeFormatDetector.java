@@ -179,7 +179,8 @@ public final class TimeFormatDetector {
       return (seconds >= 1e9 && seconds < 1e10 ? TimeFormat.EPOCH_SECONDS : TimeFormat.SECONDS)
           .word();
     }
-    // Numbers are treated as Unix time if they would fall in the years 2001 to 2286.
+    // Numbers are treated as Unix time if they would fall in the years 2001 to 2286. For
+    // milliseconds, the range begins in 1973.
     Optional<TimeFormat> epoch =
         Stream.of(TimeFormat.values())
             .filter(format -> format.kind() == TimeFormat.Kind.EPOCH)

@@ -27,6 +27,8 @@ import org.jspecify.annotations.Nullable;
 /// is set if the text has a UTC offset. A primitive is used instead of a record because there is
 /// one stamp per row.
 public final class TimeParser {
+  /// Matches a time whose fraction of a second follows a third colon, such as `0:00:01:50`. Group 1
+  /// is the time, and group 2 is the fraction.
   static final Pattern FRACTION_AFTER_COLON =
       Pattern.compile("(?<!\\d)(\\d{1,3}:\\d\\d?:\\d\\d?):(\\d{1,3})(?![\\d:])");
 

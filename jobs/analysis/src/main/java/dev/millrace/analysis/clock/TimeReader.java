@@ -150,6 +150,12 @@ public final class TimeReader {
 
   /// Infers the day of a time that has no date from the order of the rows. The first row is on day
   /// 0.
+  ///
+  /// Unless the format states the row order, a step back of more than 12 hours means that midnight
+  /// has passed, as from 23:59 to 00:01. A step back of up to five minutes is a repeated row. One
+  /// of up to an hour is a clock change, provided that the previous step was forward and at most a
+  /// minute long. The user is asked about any other step back, and about a step forward of more
+  /// than 12 hours that follows a step back.
   private long timeOfDay(long time, SeriesState state, long line) {
 
     long day = DateText.DAY_MICROS;

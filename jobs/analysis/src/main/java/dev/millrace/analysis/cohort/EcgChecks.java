@@ -12,8 +12,8 @@ import java.util.Optional;
 
 /// Checks the summary of an ECG or a list of RR intervals against thresholds, and reports the
 /// results to `ReviewAssessor`, which decides whether the recording needs review. A finding is
-/// something abnormal, such as a pause or a fast run of beats. An obstacle is a data problem, such
-/// as noise, that prevents the conclusion that all is normal.
+/// something abnormal, such as a pause or a fast run of beats, and its weight determines its rank.
+/// A data problem, such as noise, prevents the conclusion that all is normal.
 ///
 /// `docs/analysis-cohort.md` gives the source of each threshold.
 final class EcgChecks {
@@ -32,7 +32,8 @@ final class EcgChecks {
 
   private static final double MAX_EXCLUDED_SHARE = 0.2;
 
-  /// If the fraction of normal beats is below this, the wide beats may be the patient's usual ones.
+  /// If the fraction of normal beats is below this, the beats classified as ventricular (V) may be
+  /// the patient's usual ones, as with a bundle branch block.
   private static final double MIN_NORMAL_BEAT_SHARE = 0.05;
 
   /// The minimum usable duration, chosen to accept a standard ten-second resting ECG.

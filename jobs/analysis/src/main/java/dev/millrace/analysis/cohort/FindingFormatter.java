@@ -83,6 +83,7 @@ public final class FindingFormatter {
     return "\"" + quote.text() + "\" " + at(quote.first());
   }
 
+  /// Returns a text such as `SpO2 under 90 for 12 min`.
   static String beyond(String sign, boolean low, double limit, double seconds) {
     return sign
         + (low ? " under " : " over ")
@@ -90,6 +91,7 @@ public final class FindingFormatter {
         + (seconds > 0 ? " for " + duration(seconds) : "");
   }
 
+  /// Returns a text such as `; lowest 62 at 03:14`.
   String extreme(boolean low, Report.Point point) {
     return (low ? "; lowest " : "; highest ")
         + CsvWriter.plain(Math.rint(point.value() * 100) / 100)

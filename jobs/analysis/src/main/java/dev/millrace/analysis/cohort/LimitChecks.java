@@ -15,6 +15,7 @@ import java.util.Optional;
 /// @param name the sign's name as it appears in the finding's text
 record LimitChecks(ReviewAssessor assessor, String chart, String name, Report.Sign sign) {
 
+  /// Checks both limits.
   void assess() {
     assess(true);
     assess(false);

@@ -342,7 +342,9 @@ final class ReviewAssessor {
     }
   }
 
-  /// Removes the advice from the end of a warning, unless the text before it only names a location.
+  /// Removes the advice after a warning's last colon. The warning is kept whole if it ends in a
+  /// parenthesis, or if the text before the colon has at most four words and so only names a
+  /// location.
   private static String withoutRemedy(String warning) {
     String start = warning.substring(0, Math.max(0, warning.lastIndexOf(": ")));
     return !warning.endsWith(")") && start.split(" ", -1).length > 4 ? start : warning;

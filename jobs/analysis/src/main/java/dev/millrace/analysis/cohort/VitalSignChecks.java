@@ -84,8 +84,9 @@ final class VitalSignChecks {
     judgeAlarmsAndOxygen();
   }
 
-  /// Reports the longest gap, together with all vital signs that share it. It ranks above the
-  /// coverage percentages, because it says when the data is missing.
+  /// Reports the longest gap, together with all vital signs that share it. The gap is listed before
+  /// the obstacles that only give a percentage of missing data, because it says when the data is
+  /// missing.
   private void judgeGaps() {
     Map<Report.Stretch, List<String>> names = new LinkedHashMap<>();
     person
@@ -228,8 +229,8 @@ final class VitalSignChecks {
                 Optional.of(most.first())));
   }
 
-  /// Reports an alarm word found in a cell. A heart rate of 20 is severe, so a word that means a
-  /// rate of 0 is severe too.
+  /// Reports an alarm word found in a cell. A word that means cardiac arrest is a severe finding,
+  /// as a very low heart rate would be. Any other alarm word is a moderate finding.
   private void addAlarmWordFinding(String subject, String sign, Report.Quote word) {
     assessor.addFinding(
         ChartedTexts.namesArrest(word.text()) ? Severity.SEVERE : Severity.MODERATE,
@@ -261,6 +262,8 @@ final class VitalSignChecks {
     }
   }
 
+  /// Marks a vital sign as checked if it has enough values. Otherwise, records that it covers too
+  /// little of the recording, or that its series is too short.
   private void judgeCoverage(String name, Report.Sign sign) {
     Report.Channel values = sign.values();
     Optional<Burden> burden = sign.burden();

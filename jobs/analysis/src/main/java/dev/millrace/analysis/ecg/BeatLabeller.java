@@ -21,9 +21,10 @@ final class BeatLabeller {
 
   private static final int MEDIAN_RADIUS_BEATS = 8;
 
-  /// A beat is early if its interval shortens by a fraction that is this multiple of the jitter
-  /// (the local beat-to-beat variation). The fraction is clamped between `MIN_SHORTENING` and
-  /// `MAX_SHORTENING`.
+  /// A beat is early if its interval shortens by at least this multiple of the jitter (the local
+  /// beat-to-beat variation, as a fraction). The required shortening is clamped between
+  /// `MIN_SHORTENING` and `MAX_SHORTENING`. For example, a jitter of 0.025 requires a shortening of
+  /// 0.15.
   private static final double TIMES_JITTER = 6;
 
   private static final double MIN_SHORTENING = 0.1;

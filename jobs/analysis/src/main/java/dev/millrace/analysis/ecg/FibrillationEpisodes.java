@@ -12,6 +12,7 @@ import java.util.function.DoubleFunction;
 /// seconds, and lists the 100 longest. It also totals the "undecided" time, in which the rhythm is
 /// irregular but too slow to classify. Not thread-safe.
 final class FibrillationEpisodes {
+  /// The minimum length of an episode.
   static final double MIN_SECONDS = 30;
 
   /// An episode continues across an interruption that is shorter than this.

@@ -8,6 +8,8 @@ import java.util.regex.Pattern;
 /// Recognizes ECG leads by the words in their channel names.
 public final class LeadNames {
   private static final Pattern ECG = Pattern.compile(".*e[ck]g.*|ele[ck]tro[ck]ardiogra.*");
+
+  /// Lead names in lower case, such as `ii`, `mlii`, `avr`, `v5`, `mcl1`, `cm5` or `lead2`.
   private static final Pattern LEAD =
       Pattern.compile(
           "(?:lead|ml|d)?(?:i{1,3}|av[rlf]|m?v\\d?r?|v[xyz]|mcl\\d?|c[cms]\\d)|lead\\d*");

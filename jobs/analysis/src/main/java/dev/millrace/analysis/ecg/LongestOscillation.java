@@ -33,9 +33,12 @@ final class LongestOscillation {
   private double longestFrom;
   private double longestTo;
 
-  /// Adds a beat, which either extends the current episode or counts towards ending it. A beat in
-  /// noise extends the episode if it is too fast, or if it has an unfamiliar shape during an
-  /// episode. A clean beat can only extend an episode that already includes a period without beats.
+  /// Adds a beat, which either extends the current episode or counts towards ending it.
+  ///
+  /// A beat in noise extends the episode if it is too fast, or if it has an unfamiliar shape during
+  /// an episode. A clean beat can only extend an episode that already includes a period without
+  /// beats. To do so, it must be too fast, or have an unfamiliar shape with no ordinary beat since
+  /// the episode was last extended.
   void addBeat(Qrs beat) {
     boolean fast = beat.intervalSeconds() < MIN_ORDINARY_INTERVAL_SECONDS;
     boolean inEpisode = ordinaryBeats < ORDINARY_BEATS;
@@ -48,7 +51,8 @@ final class LongestOscillation {
     }
   }
 
-  /// Adds a stretch without beats.
+  /// Adds a stretch without beats. An oscillation or a plain absence of beats extends the episode.
+  /// A long gap with any other cause, such as missing samples, ends it.
   void gap(double from, double to, String reason) {
     boolean isRegularOscillation = reason.equals(QrsFinder.OSCILLATION);
     if (isRegularOscillation || reason.equals(UsableSignalTracker.NO_BEATS)) {

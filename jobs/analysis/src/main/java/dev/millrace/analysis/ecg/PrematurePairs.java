@@ -26,7 +26,7 @@ final class PrematurePairs {
   private static final double TOLERANCE = 0.2;
 
   /// A pair's contrast must normally exceed `CLEAR_CONTRAST`. This lower contrast is enough if
-  /// there are `FREQUENT` such pairs within `FREQUENT_BEATS` beats.
+  /// there are `MIN_FREQUENT_PAIRS` such pairs within `FREQUENT_BEATS` beats.
   private static final double MIN_CONTRAST = 4;
 
   private static final double CLEAR_CONTRAST = 7;
@@ -81,8 +81,9 @@ final class PrematurePairs {
                 <= FREQUENT_BEATS);
   }
 
-  /// Returns the higher scatter of the two sides of an interval, because at the start or end of a
-  /// fibrillation it is high on one side only.
+  /// Returns the scatter (the median difference between successive intervals) before or after an
+  /// interval, whichever is higher. At the start or end of a fibrillation, the scatter is high on
+  /// one side only.
   private static double highestNear(double[] scatter, int index) {
     return Math.max(
         scatter[Math.max(0, index - SCATTER_WINDOW_RADIUS)],

@@ -96,7 +96,7 @@ final class Rhythm {
     return (isMostlyRegular() ? regularVariability : overallVariability).finish();
   }
 
-  /// The share of the RR intervals that are not part of the variability.
+  /// The fraction of the RR intervals that were excluded from the heart rate variability.
   double leftOutShare() {
     long intervals = millis.getCount();
     return (double) (intervals - variability().nnIntervals()) / Math.max(1, intervals);

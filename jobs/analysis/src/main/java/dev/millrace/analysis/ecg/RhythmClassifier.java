@@ -62,7 +62,7 @@ final class RhythmClassifier {
   private final boolean[] premature;
   private final IntervalPattern pattern;
 
-  /// The pattern with the premature beats, which may themselves recur regularly.
+  /// Like `pattern`, but including the premature beats, which may themselves recur regularly.
   private final IntervalPattern withPremature;
 
   private final double[] medians;
@@ -128,8 +128,8 @@ final class RhythmClassifier {
     return fibrillating[beat];
   }
 
-  /// Whether the intervals around a beat scatter without an explanation, but are too long for the
-  /// detector to tell whether that is atrial fibrillation.
+  /// Whether the intervals around a beat vary without an explanation, but the heart rate is too
+  /// slow for [FibrillationDetector] to tell whether that is atrial fibrillation.
   boolean isUndecided(int beat) {
     return !fibrillating[beat]
         && medians[beat] > SLOW_SECONDS
@@ -152,7 +152,7 @@ final class RhythmClassifier {
     return jitter[beat];
   }
 
-  /// How alike the P waves around a beat are, as a correlation. NaN without a signal.
+  /// The median correlation of the P waves around a beat. NaN if the recording has no ECG waveform.
   double atrialLikeness(int beat) {
     return pWaveCorrelation[beat];
   }
@@ -200,8 +200,8 @@ final class RhythmClassifier {
         reached += jitter[i] > jitterLimit(i, WITHOUT_P) ? 1 : 0;
       } else {
         if (reached > MIN_SHARE * (i - from)) {
-          // Widen the stretch, because a running median rises only once most of its window is
-          // inside it.
+          // Widen the marked stretch on both sides, because the moving median of the jitter lags:
+          // it rises only once most of its window is irregular.
           Arrays.fill(
               found,
               Math.max(0, from - WINDOW_RADIUS / 2),
@@ -215,8 +215,9 @@ final class RhythmClassifier {
     return found;
   }
 
-  /// Accepts the detector's result unless there is another explanation for the varying intervals: a
-  /// pattern, steady P waves, or early beats.
+  /// Returns, for each beat, whether it is in atrial fibrillation. The result of
+  /// [FibrillationDetector] is accepted unless there is another explanation for the varying
+  /// intervals: a pattern, steady P waves, or early beats.
   private boolean[] findFibrillation(double[] intervals, int[] plain) {
     boolean[] found = FibrillationDetector.detect(intervals);
     if (IntStream.range(0, found.length).noneMatch(i -> found[i])) {

@@ -53,8 +53,9 @@ final class RhythmEvents {
     ventricular.add(beat, beat.label() == BeatLabel.EARLY_OTHER_SHAPE);
   }
 
-  /// Records the time between two beats as a possible pause. The caller must report periods that
-  /// are too long to be RR intervals.
+  /// Records the time between two beats as a possible pause. `add` does this for ordinary RR
+  /// intervals, so other classes only call it for periods that are too long to count as RR
+  /// intervals.
   void addPause(double fromSeconds, double seconds) {
     pauses += seconds >= EcgSummary.Events.PAUSE_SECONDS ? 1 : 0;
     if (!(seconds <= longestPauseSeconds)) {
@@ -63,8 +64,11 @@ final class RhythmEvents {
     }
   }
 
-  /// @param meanRate used in place of the lowest and highest rates if the series is too short to
-  ///   have them
+  /// Returns the events of the whole series.
+  ///
+  /// @param meanRate used in place of the lowest and highest ten-second rates if the series is too
+  ///   short to have them
+  /// @param seconds the length of the recording
   EcgSummary.Events finish(double meanRate, double seconds) {
     Optional<Report.Point> meanRatePoint = point(meanRate, seconds / 2);
     return new EcgSummary.Events(
@@ -126,7 +130,8 @@ final class RhythmEvents {
     return run.rate().value() > EcgSummary.Run.FAST_RATE;
   }
 
-  /// Tracks runs and keeps the worst one. A long, slow run must not hide a fast one.
+  /// Tracks runs of consecutive beats and keeps the worst one. Runs are ranked by the given
+  /// comparator first and by length second, so that a long, slow run doesn't hide a fast one.
   private final class Runs {
     private final Comparator<EcgSummary.Run> order;
     private final int maxBridged;

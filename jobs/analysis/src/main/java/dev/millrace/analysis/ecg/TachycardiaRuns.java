@@ -90,7 +90,12 @@ final class TachycardiaRuns {
     return runs.lengths;
   }
 
-  /// @param suddenEnds whether runs that are sudden at both ends are marked too
+  /// Marks the runs that begin suddenly. The baseline for each run is the median of the recent
+  /// intervals outside runs.
+  ///
+  /// @param suddenEnds whether to mark all such runs. If false, a run is marked only if it ends
+  ///   gradually, or if it is a long paroxysmal run that lasts until a gap or the end of the
+  ///   series.
   private void findRuns(boolean suddenEnds) {
     double[] baseline = new double[BASELINE_BEATS];
     Arrays.fill(baseline, Medians.of(intervals, 0, MAX_BEATS));
@@ -187,6 +192,9 @@ final class TachycardiaRuns {
     }
   }
 
+  /// Marks the salvo that begins at `start`. It lasts while the intervals stay within the lowest
+  /// third of the range between its first interval and the slow one before it: after 1.3 s and 0.4
+  /// s, the limit is 0.7 s.
   private void markSalvo(int start) {
     double slow =
         Double.isNaN(intervals[start - 1])

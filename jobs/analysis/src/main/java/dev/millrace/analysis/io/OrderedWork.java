@@ -11,8 +11,9 @@ import java.util.concurrent.FutureTask;
 /// and delivers their results in order. Only the task's thread may call it.
 ///
 /// The task's thread runs any piece that no other thread has taken. A result is delivered once a
-/// fixed number of later pieces have been added. Nothing therefore depends on the number of slots,
-/// not even the point at which a failure is thrown.
+/// fixed number of later pieces have been added, however early it was ready. The task therefore
+/// behaves the same with any number of slots, and even a failure is always thrown at the same
+/// point.
 public final class OrderedWork<T> implements AutoCloseable {
   /// Receives results on the task's thread.
   public interface Sink<T> {

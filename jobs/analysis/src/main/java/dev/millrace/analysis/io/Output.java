@@ -68,13 +68,14 @@ public final class Output implements Closeable {
     return spool;
   }
 
-  /// Lets [#createFinal] write straight to the store, and not through a temporary file.
+  /// Lets [#createFinal] write straight to `target`, without buffering in a temporary file.
   public void streamTo(Store target) {
     store = Optional.of(target);
   }
 
-  /// Begins a large file that is neither read back nor replaced. Only the task's thread may write
-  /// it, and in large blocks.
+  /// Begins a large file that won't be read back or replaced. The first such file is written
+  /// straight to the destination, if `streamTo` has set one. Otherwise it is buffered like any
+  /// other file. Only the task's thread may write to the stream, and it should write large blocks.
   public OutputStream createFinal(String name) {
     if (store.isEmpty() || streaming) {
       return create(name);

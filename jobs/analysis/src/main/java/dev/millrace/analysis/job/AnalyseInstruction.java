@@ -44,8 +44,9 @@ public final class AnalyseInstruction implements Instruction {
     return INFO;
   }
 
-  /// Returns the version of this instruction's behaviour. It increases with [Report#CHECKS], so an
-  /// outdated result that a rule still has to recompute is never shown with the outcome "nothing
+  /// Returns the version of this instruction's behaviour. It increases with [Report#CHECKS], the
+  /// version of the analysis's checks. This ensures that an outdated result, which a rule (an
+  /// automation on a folder) still has to recompute, is never shown with the outcome "nothing
   /// stands out".
   @Override
   public long semantics() {

@@ -21,7 +21,8 @@ public final class Redaction {
   private Redaction() {}
 
   /// Whether the beginning of a recording already shows that it can't be sent to a volunteer. A
-  /// gateway checks the whole of a table, and so may withhold further recordings.
+  /// result of false isn't final: before sending a table, the gateway checks all of it, and may
+  /// still withhold it.
   ///
   /// @param files the recording's files, with the main file first
   public static boolean staysInCluster(List<Source> files, Template template) {

@@ -40,6 +40,9 @@ record BeatSourceColumns(TableScan scan, Timing timing, Consumer<Warning> warnin
   private static final int MAX_PROBE_SAMPLES = 100_000;
   private static final int MAX_PROBED = 12;
   private static final int MIN_BEATS = 8;
+
+  /// Matches a cell that could be a beat's annotation: a code of up to three characters, such as
+  /// `N`, or one of these words.
   private static final Pattern BEAT_LABEL = Pattern.compile("(?i).{0,3}|normal|sinus|beat");
 
   /// Returns the lead or interval columns, as a map from column index to the way the column is
@@ -112,6 +115,9 @@ record BeatSourceColumns(TableScan scan, Timing timing, Consumer<Warning> warnin
     return beats;
   }
 
+  /// Returns the columns that hold ECG leads. These are the lead that the template specifies, or
+  /// else the columns with a lead's name. If there are none, the values of generically named
+  /// columns are tested for an ECG waveform.
   private List<Integer> leads(Runnable checkCancelled) throws IOException {
     Template template = scan.template();
     List<Integer> numeric = scan.numeric();

@@ -17,8 +17,14 @@ import java.util.stream.DoubleStream;
 final class ColumnProfile {
   private static final int MAX_CELLS = 2000;
   private static final int MAX_VALUES = 256;
+
+  /// Digits that count as text instead of a number: 16 or more, or at least four that start with a
+  /// zero, such as `0042`.
   private static final Pattern IDENTIFIER = Pattern.compile("-?\\d{16,}|0\\d{3,}");
   private static final Pattern NO_OR_CANNULA = Pattern.compile("[nN]");
+
+  /// Loosely matches a list of numbers, such as `65 85`. It is applied only to cells that
+  /// `Field.numbers` could not split.
   private static final Pattern NUMBER_LIST =
       Pattern.compile("\\[?[-\\d.]++[ ,;|\\]][-\\d. ,;|\\]]*+");
   private static final Pattern YES = Pattern.compile("(?i)y|yes|j");
@@ -133,7 +139,7 @@ final class ColumnProfile {
     return numbers + pressureCells > 0;
   }
 
-  /// Whether any cell has several numbers that can't be told apart.
+  /// Whether any cell looks like a list of numbers, but could not be split into them.
   boolean hasLists() {
     return lists > 0;
   }

@@ -24,7 +24,8 @@ record ColumnRoles(Sample sample, Template template) {
       Pattern.compile(
           "(?:patient|subject|person|pat|case|stay|participant|proband|volunteer|encounter)(?:id|no|nr|number|nummer|code|name)?|pid|mrn");
 
-  /// Column names that indicate a person only if the column's values repeat.
+  /// Column names, such as `id` or `name`, that indicate a person only if the column's values
+  /// repeat.
   private static final Pattern MAYBE_PERSON =
       Pattern.compile(
           "(?:record|study|user|animal|pt|hadm|.*(?:patient|subj|stay|admission|participant).*)?id|(?:full|last|sur|user)?name|room|paciente|subj|user(?:code|no|key)?");
@@ -41,6 +42,9 @@ record ColumnRoles(Sample sample, Template template) {
   private static final Pattern ENDS_IN_VALUE = Pattern.compile(".*(?:value|result|wert)");
   private static final Pattern UNIT =
       Pattern.compile("units?(?:sourcevalue|name)?|uom|valueuom|einheit");
+
+  /// Names of ID and counter columns, such as `recordid` or `seq`. The lookbehind excludes ordinary
+  /// words that end in "id", such as "valid", "acid", "fluid" and "carotid".
   private static final Pattern IDENTIFIER =
       Pattern.compile(
           "(?:.*(?<!val|ac|flu|liqu|carot|lip|o))?id|.*(?:nr|number)|(?:sample|frame|row|packet|n)?(?:|index|idx|no|seq|counter)|sampleinterval|unnamed0");
@@ -52,6 +56,10 @@ record ColumnRoles(Sample sample, Template template) {
     return heading.matches(IDENTIFIER) && heading.unit().flatMap(Units::known).isEmpty();
   }
 
+  /// Determines all the roles. For example, in a table with the columns
+  /// `time,patient,parameter,value,unit` and the row `08:00,P1,HR,72,bpm`, `parameter` is the
+  /// channel column. The table `time,patient,HR,SpO2` has no channel or value column, so it is
+  /// *wide*: it has one column per vital sign.
   Header header() {
     TimeColumns time = TimeColumns.find(sample, template.clock());
     Optional<Template.Measurements> stated = template.measurements();
@@ -102,8 +110,9 @@ record ColumnRoles(Sample sample, Template template) {
     return known && !header.wide() && template.duplicates().isEmpty() ? withKey(header) : header;
   }
 
-  /// Adds a key column if one distinguishes repeated measurements. A clinical trial, for example,
-  /// measures several times per visit, and has a column that says which repetition each row is.
+  /// Adds a key column, if there is one: a column that distinguishes rows with the same time,
+  /// person and channel. A clinical trial, for example, measures several times per visit, and has a
+  /// column that says which repetition each row is.
   private Header withKey(Header header) {
     return header.unassignedColumns().stream()
         .filter(i ->
@@ -130,9 +139,10 @@ record ColumnRoles(Sample sample, Template template) {
         .anyMatch(heading -> template.column(heading.name()).filter(Column::numeric).isPresent());
   }
 
-  /// Finds the value column: the one whose numbers are most often typical of the vital signs that
-  /// the rows name. Returns -1 if there is none. On a tie the last column wins, because values in
-  /// standard units follow the original ones.
+  /// Finds the value column: the one whose numbers are most often typical of the vital sign named
+  /// in the row's channel cell. Returns -1 if there is none. On a tie the last column wins: a table
+  /// that has both original values and values in standard units puts the standard ones further
+  /// right.
   private int findValueColumn(int channel, TimeColumns time) {
     if (channel < 0) {
       return -1;
@@ -204,7 +214,9 @@ record ColumnRoles(Sample sample, Template template) {
   }
 
   /// Finds the channel column: the one that names the most vital signs, or else one with a name
-  /// such as `parameter`.
+  /// such as `parameter`. Returns -1 if there is none.
+  ///
+  /// @param value the index of the value column, or -1 if that is not known yet
   private int channel(int value) {
     // An ID that is unique to each row does not name a measurement, so prefer a column whose values
     // repeat.
@@ -264,8 +276,9 @@ record ColumnRoles(Sample sample, Template template) {
         .orElse(devices);
   }
 
-  /// Returns the columns that identify a device. Long cells are excluded, because a phone describes
-  /// its device in every row, with details that change.
+  /// Returns the columns that identify a device. Columns of long text are excluded: in a phone's
+  /// export, the device column holds a description whose details change from row to row, so it
+  /// can't serve as an ID.
   private List<Integer> devices() {
     return nonEmptyColumnsNamed(DEVICE).stream()
         .filter(i -> sample.mostly(i, cell -> cell.length() <= LONGEST_LABEL))

@@ -9,7 +9,8 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/// One vital sign or other item of data in a table, together with its rules.
+/// One vital sign or other item of data in a table, together with its rules (valid range,
+/// thresholds and NEWS2 early warning scoring).
 ///
 /// @param source the field's name in the file
 /// @param column the field's name, unit and limits, in the form that a template uses
@@ -22,6 +23,8 @@ public record Field(String source, Column column, Use use, Scale scale, boolean 
       Pattern.compile(
           "(?i)" + PART + " ?/ ?" + PART + "(?: ?[(/] ?" + PART + "\\)?)?(?: ?mm ?hg)?");
 
+  /// Matches a list of numbers that is in brackets (`[65, 85]`), is separated by semicolons or bars
+  /// (`65;85`), or consists of decimals (`65.0, 85.0`).
   private static final Pattern LIST =
       Pattern.compile(
           "\\[[-\\d., ;|]++]|[-\\d., ]++[;|][-\\d., ;|]*+|(?:-?\\d++\\.\\d++(?:, ?| |$))++");
@@ -30,7 +33,8 @@ public record Field(String source, Column column, Use use, Scale scale, boolean 
   public enum Use {
     /// Numbers are analysed for windows, gaps and episodes, and text is kept as it is.
     VALUES,
-    /// A column about oxygen in which `N` means no.
+    /// A yes-or-no column about supplemental oxygen, in which `N` means "no" rather than "nasal
+    /// cannula".
     YES_OR_NO,
     /// Each cell has a value followed by a quality indicator, which is ignored.
     FIRST_NUMBER,

@@ -53,8 +53,8 @@ public record Fields(
       return all.size() - 1;
     }
 
-    /// Adds a field, or reuses an existing one. Different spellings of an item share a field unless
-    /// their units differ.
+    /// Adds the field for a kind of measurement, or reuses an existing field, and returns its
+    /// index. Different spellings of a measurement's name share a field unless their units differ.
     private int merge(Field field, ColumnProfile profile) {
       List<Integer> sameName =
           itemsByName.computeIfAbsent(

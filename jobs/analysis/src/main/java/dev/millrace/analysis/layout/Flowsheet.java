@@ -12,7 +12,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Transposes a flowsheet, which has a column for each time and a row for each vital sign, into a
-/// table with a row for each time. Each row's line number is the number of its column in the file.
+/// table with a row for each time. The line number of a transposed row is the number of the column
+/// that it came from.
 record Flowsheet(List<Rows.Line> lines, Dialect dialect) implements Rows.Opener {
   private static final int MAX_TITLE_ROWS = 30;
   private static final int MAX_CHARS = 1 << 22;
@@ -54,6 +55,9 @@ record Flowsheet(List<Rows.Line> lines, Dialect dialect) implements Rows.Opener 
     return new Flowsheet(lines, table.dialect());
   }
 
+  /// Whether a row looks like a flowsheet's header, such as `Vital sign,08:00,09:00,10:00`: it does
+  /// not start with a time, and has at least three times, no plain numbers and at most three other
+  /// non-empty cells.
   private static boolean hasTimes(List<String> cells) {
     if (cells.size() <= MIN_TIMES
         || DateText.isTime(cells.getFirst())

@@ -13,13 +13,16 @@ import java.util.regex.Pattern;
 record Heading(String written, String name, Optional<String> unit) {
   private static final int MAX_CHARS = 200;
   private static final Pattern WITH_UNIT = Pattern.compile("(.+?) ?[\\[(]([^\\[(]*)[\\])]");
+
+  /// Splits a name before its last word, which follows a separator (`HR_bpm`), starts with a
+  /// percent sign (`SpO2%`) or starts with a capital letter (`pulseBpm`).
   private static final Pattern LAST_WORD =
       Pattern.compile("(.+)(?:[_ /.-]|(?=%)|(?<=\\p{Ll})(?=\\p{Lu}))([^_ /.-]+)");
   private static final Pattern SAYS_NOTHING =
       Pattern.compile(
           "(?:raw)?(?:values?|val|wert|data|signal|sig|voltage|volts?|amplitude|[muμ]v|adc|y|a|ch|channel|col|column|unnamed)?\\d*");
 
-  /// Takes a unit from brackets at the end, as in `HR [bpm]`.
+  /// Parses a header cell. Text in brackets at the end is the unit, as in `HR [bpm]`.
   static Heading of(String cell) {
     String text = cell.substring(0, Math.min(cell.length(), MAX_CHARS));
     Matcher match = WITH_UNIT.matcher(text);

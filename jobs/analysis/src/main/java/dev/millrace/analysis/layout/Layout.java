@@ -194,8 +194,9 @@ public final class Layout {
     return builder.build();
   }
 
-  /// Whether a column holds a waveform. In a table with a high sampling rate, RESP and PULSE may be
-  /// waveforms instead of rates.
+  /// Whether a column named like RESP or PULSE holds a waveform instead of a rate per minute. That
+  /// is assumed if the table has a high sampling rate, neither the name nor the unit indicates a
+  /// rate, and the values either change frequently without gaps or are mostly too small for a rate.
   private boolean isWave(int column) {
     Heading heading = scan.sample().heading(column);
     NameWords words = NameWords.of(scan.bestName(column));

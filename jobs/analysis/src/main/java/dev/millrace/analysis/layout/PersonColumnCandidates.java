@@ -127,8 +127,9 @@ record PersonColumnCandidates(Sample sample, Template template, Header header) {
         || LeadNames.isLead(heading.name());
   }
 
-  /// Whether a column distinguishes rows that share a time. Waveform samples also differ within a
-  /// rounded timestamp, but they have more distinct values than a timestamp has rows.
+  /// Whether a column distinguishes rows that share a time. Waveform samples with rounded
+  /// timestamps do that too. To exclude them, a column that does not look like names may have at
+  /// most three times as many distinct values as there are rows per timestamp.
   private boolean separates(int column) {
     return !header.time().columns().isEmpty()
         && sample.separates(header, column)
@@ -144,7 +145,8 @@ record PersonColumnCandidates(Sample sample, Template template, Header header) {
             && !ID_NAME.matcher(heading.name()).matches());
   }
 
-  /// Whether a column's value is determined by the channel, as an item code is.
+  /// Whether a column's value is determined by the channel (the name of the row's measurement), as
+  /// a measurement's code is.
   private boolean followsChannel(int column) {
     return !header.wide()
         && sample.rows().stream()

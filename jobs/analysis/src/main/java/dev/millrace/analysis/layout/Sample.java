@@ -88,8 +88,8 @@ record Sample(String file, List<Heading> headings, List<List<String>> rows, List
   }
 
   /// Whether this column tells apart rows that have the same time and series (person, key and
-  /// channel). Without the column, there must be at most 80 % as many distinct keys as distinct
-  /// rows. With it, there must be at least 95 %.
+  /// channel). Without the column, the distinct combinations of time and series must number at most
+  /// 80% of the distinct rows. With it, they must number at least 95%.
   boolean separates(Header header, int column) {
     long different = rows.stream().distinct().count();
     return keys(header, _ -> "") * 10 <= different * 8

@@ -54,9 +54,9 @@ public final class TableRedaction {
     }
   }
 
-  /// Whether a row contains only known measurements. A row without a time may be the title or
-  /// header of another export. A cell without a heading, or for an unknown channel, is treated like
-  /// one in an unknown column.
+  /// Whether a row contains only known measurements. A row fails if it has no time, because it may
+  /// be the title or header of another export. It also fails if it has a cell beyond the last
+  /// heading or names an unknown measurement, because such cells could hold names.
   private static boolean isMeasurement(List<String> cells, Header header, Template template) {
     return cells.size() > Math.max(Collections.max(header.time().columns()), header.channel())
         && TableStart.isValue(header.time().text(cells))

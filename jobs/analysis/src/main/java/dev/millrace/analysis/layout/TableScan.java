@@ -104,7 +104,8 @@ record TableScan(
     return neighbour != null && !sample.named(neighbour).isEmpty();
   }
 
-  /// Returns the time unit of a column if its values could be RR intervals.
+  /// Returns the time unit of a column if its values could be RR intervals (the times between
+  /// heartbeats).
   Optional<TimeFormat> intervalUnit(int column) {
     ColumnProfile profile = scanner.column(column);
     Optional<String> unit = sample.heading(column).unit().flatMap(Units::known);

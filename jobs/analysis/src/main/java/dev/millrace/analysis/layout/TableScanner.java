@@ -58,7 +58,7 @@ final class TableScanner {
   }
 
   /// Whether reading can stop. A table with one row per measurement may introduce a new item in any
-  /// row, so a complete survey reads all of it.
+  /// row, so at depth `COMPLETE` it is read to the end.
   private boolean settled(Layout.Depth depth) {
     return decimal.settled()
         && (timeFormatGiven || clock.settled())

@@ -47,8 +47,8 @@ public record TimeColumns(List<Integer> columns, List<String> suffixes) {
   private static final Pattern DAY_COUNT =
       Pattern.compile("(?:study|icu|hospital|postop)?(?:days?|tag)(?:no|nr|number)?|pod");
 
-  /// The suffix that marks a day count. The joined text is then a single number in the unit of the
-  /// last column.
+  /// The suffix given to every column of a time that starts with a day count. Such cells are added
+  /// up rather than joined: day 2, hour 5 gives `53`, in the unit of the last column.
   private static final String DAYS = "d";
 
   private static final int HOUR = 3;
@@ -134,7 +134,8 @@ public record TimeColumns(List<Integer> columns, List<String> suffixes) {
         .filter(i -> score(sample, i) > 0)
         .forEach(i -> {
           TimeColumns time = withDate.apply(i);
-          // Prefer digits that combine with the date into a full time over the date alone.
+          // If digits such as `0800` combine with the date column into a full time, prefer that to
+          // the date alone.
           boolean joined =
               time.columns().size() > 1 && !sample.mostly(i, cell -> DateText.timeOfDay(cell) >= 0);
           scores.put(time, score(sample, i) + (joined ? 3 : 0));
@@ -145,7 +146,7 @@ public record TimeColumns(List<Integer> columns, List<String> suffixes) {
                 parts, parts.columns().size() > 2 || !parts.suffixes().contains(DAYS) ? 10 : 7));
     long maxDistinctTimes =
         scores.keySet().stream().mapToLong(time -> time.distinct(sample)).max().orElse(0);
-    // Prefer a clock that distinguishes the rows over a coarser one, unless the coarser one
+    // Prefer a candidate that tells the rows apart over a coarser one, unless the coarser one
     // includes the date.
     scores.replaceAll((time, score) ->
         score
@@ -182,8 +183,8 @@ public record TimeColumns(List<Integer> columns, List<String> suffixes) {
             && sample.mostly(column, Numbers::isNumber));
   }
 
-  /// Whether a column named like `hr` or `min` counts up from the start, which a heart rate or a
-  /// minimum would not.
+  /// Whether a column with a name such as `hr` or `min` counts elapsed hours or minutes: its values
+  /// rise from about 0, which those of a heart rate or a minimum would not.
   static boolean countsItsUnit(Sample sample, int column) {
     return sample.heading(column).matches(SHORT_UNIT)
         && sample.shareOfSteps(column, step -> step > 0) > 0.8

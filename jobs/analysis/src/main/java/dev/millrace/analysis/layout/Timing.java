@@ -97,8 +97,8 @@ public record Timing(RowClock clock, TimeColumns columns, SampleClock sampling, 
             .orElse(
                 Column.fold(heading.name())
                     .replaceFirst("^(?:elapsed)?(?:time(?:stamps?|s$)?)?", ""));
-    // `hr` is treated as hours only here, because the values have already shown that it is not a
-    // heart rate.
+    // `hr` usually means heart rate. This column was already chosen as the time because of its
+    // values, so here it means hours.
     String timeUnit = unit.equals("hr") ? "h" : unit;
     Optional<String> stated =
         scan.template().clock().flatMap(Template.Timing::format).filter(times::appliesToTimes);

@@ -29,16 +29,24 @@ record Title(
   private static final int MAX_LINE_CHARS = 4000;
   private static final String NUMBER = "(?<![\\d.])(\\d{1,9}(?:[.,]\\d{1,20})?)";
   private static final String KEY_VALUE_SEPARATOR = "\"?\\s*[:=,;\\t][\\s:=\\[\"]*";
+
+  /// Matches a labelled sampling rate, as in `Sampling rate: 250` or `fs = 1 kHz`. A number
+  /// followed by a unit of time, as in `Sample rate: 4 ms`, is left to `INTERVAL`.
   private static final Pattern RATE =
       Pattern.compile(
           "(?i)(?:sampl(?:e|ing)[ _]?(?:rate|freq[a-z]*)|\\bfs\\b|\\bsrate|abtast[a-z]+)(?:[\\W_]|hz|in){1,12}?"
               + NUMBER
               + " ?(k?)(?![\\d.]| ?(?:ms|s|sec[a-z]*|min[a-z]*)\\b)");
+
+  /// Matches a frequency without a label, such as `250 Hz`, unless the line describes a filter or
+  /// the mains, as `Notch: 50 Hz` does.
   private static final Pattern HERTZ =
       Pattern.compile(
           "(?i)^(?!.*(?:filt|pass|notch|mains|band|cut)).*?"
               + NUMBER
               + "\\h?(k?)(?:hz|hertz|samples?/s)");
+
+  /// Matches the time between samples, as in `Interval: 4 ms`.
   private static final Pattern INTERVAL =
       Pattern.compile(
           "(?i)(?:(?:interval|period|sampl(?:e|ing) rate)\\W{1,5}|^)"
@@ -109,8 +117,9 @@ record Title(
         find(lines, UNIT).map(match -> match.group(1)).orElse(""));
   }
 
-  /// Parses the preamble of a wristband export. Its first row holds the start time, with either the
-  /// column names beside it or the sampling rate below it.
+  /// Parses the preamble of a wristband export, whose first row begins with the start time. If all
+  /// cells of that row are the same, the second row holds the sampling rate. Otherwise the rest of
+  /// the first row holds column names, and the first column is the time in seconds.
   private static Optional<Title> preamble(TableStart table) {
     if (!table.names().isEmpty() || table.data().size() < 2) {
       return Optional.empty();

@@ -20,9 +20,10 @@ import java.util.stream.Stream;
 
 /// Decides which vital sign a table column represents, and in which unit. In a table with one row
 /// per measurement, it does the same for each item (measurement name). A name that is only partly
-/// recognized is accepted only if the values are plausible for that sign.
+/// recognized is accepted only if the values are plausible for that vital sign.
 ///
-/// @param template the analysis settings, which list the known signs with their units and ranges
+/// @param template the analysis settings, which list the known vital signs with their units and
+///   ranges
 /// @param warnings receives any assumptions that were made
 record VitalSignResolver(Template template, Consumer<Warning> warnings) {
   /// Matches the names of wearable devices, whose temperature readings are far below that of a
@@ -37,7 +38,8 @@ record VitalSignResolver(Template template, Consumer<Warning> warnings) {
   private static final Field.Scale FROM_FRACTION = new Field.Scale(100, 0);
   private static final Field.Scale FROM_KELVIN = new Field.Scale(1, -273.15);
 
-  /// Returns one field, or two or three for a blood pressure such as `120/80`.
+  /// Returns the field that a column holds, or two or three fields for a blood pressure such as
+  /// `120/80`. A column that isn't recognized as a vital sign becomes a plain number or text field.
   ///
   /// @param hint words to use in place of an uninformative column name
   List<Field> of(Heading written, ColumnProfile profile, Optional<String> hint) {
@@ -66,8 +68,8 @@ record VitalSignResolver(Template template, Consumer<Warning> warnings) {
     Optional<Column> found = listed.or(() -> words.sign().flatMap(template::findByNameOrAlias));
     boolean nameIsCertain = listed.isPresent() || (words.understood() && hint.isEmpty());
     if (found.flatMap(Column::news2).equals(Optional.of(Column.Parameter.OXYGEN))) {
-      // Unless the name says that the oxygen is inspired, a pressure may be the partial pressure in
-      // the blood.
+      // An oxygen column in a unit of pressure may be the partial pressure in the blood. It counts
+      // as supplied oxygen only if its name says so.
       if (OxygenUnit.of(heading.name(), heading.unit()).isPressure()
           && !words.has(NameWords.Term.SUPPLY)) {
         return List.of(plain(heading, profile));
@@ -273,8 +275,8 @@ record VitalSignResolver(Template template, Consumer<Warning> warnings) {
     return Optional.of(new Field(heading.written(), column, Field.Use.VALUES, scale, listed));
   }
 
-  /// Whether a column has a built-in range. A range that the user has set is applied regardless of
-  /// the values.
+  /// Whether a column's valid range is one of the built-in ones. The distinction matters because a
+  /// range that the user has set is applied even if most values fall outside it.
   private static boolean isStandard(Column column) {
     return column.min().isPresent()
         && column.outside().isEmpty()
@@ -303,8 +305,8 @@ record VitalSignResolver(Template template, Consumer<Warning> warnings) {
     return CsvWriter.plain(value) + " becomes " + CsvWriter.plain(scale.apply(value));
   }
 
-  /// Whether a temperature is too low for a person. A watch also labels the air temperature
-  /// `temperature`.
+  /// Whether most temperatures, in °C or °F, are too low for a person. This happens when a watch
+  /// records the air temperature under the name `temperature`.
   private static boolean isFarTooLow(Field field, ColumnProfile profile) {
     return field.scale().equals(Field.Scale.NONE)
         && field.column().news2().equals(Optional.of(Column.Parameter.TEMPERATURE))

@@ -60,7 +60,9 @@ final class AsystoleFilter {
     return beats.subList(Math.max(0, beats.size() - MODEL_BEATS), beats.size());
   }
 
-  /// Compares each run of weak waves with the beats that precede it in the list.
+  /// Returns the waves that are beats, judging each run of weak waves against the beats that
+  /// precede it in the list. The caller also passes the list in reverse, to judge each run against
+  /// the beats that follow it.
   private static List<Candidate> filterWeakRuns(List<Candidate> waves, LeadSamples samples) {
     List<Candidate> kept = new ArrayList<>();
     for (int from = 0, to; from < waves.size(); from = to) {
@@ -84,6 +86,8 @@ final class AsystoleFilter {
     return kept;
   }
 
+  /// Whether a wave is weak compared with more than a quarter of the model beats, and with at least
+  /// `MIN_MODEL_BEATS` of them.
   private static boolean isWeak(Candidate wave, List<Candidate> modelBeats) {
     int stronger = 0;
     for (int i = 0; i < modelBeats.size(); i++) {

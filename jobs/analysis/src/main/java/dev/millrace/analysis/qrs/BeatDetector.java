@@ -40,7 +40,8 @@ final class BeatDetector {
 
   private static final double BLUNT_WEIGHT = 2;
 
-  /// An interval has no cost if it is between `SHORT` and `LONG` times the usual interval.
+  /// An interval has no cost if it is between `SHORT_INTERVAL_RATIO` and `LONG_INTERVAL_RATIO`
+  /// times the typical interval nearby.
   private static final double SHORT_INTERVAL_RATIO = 0.6;
 
   private static final double LONG_INTERVAL_RATIO = 1.3;
@@ -86,7 +87,7 @@ final class BeatDetector {
   private final PtWaveFilter waveFilter;
   private final double[] scores;
 
-  /// The usual interval at each candidate, or 0 while it is unknown.
+  /// The typical interval between beats around each candidate, or 0 during the first pass.
   private final double[] intervals;
 
   private BeatDetector(List<Candidate> candidates, LeadSamples samples, PtWaveFilter waveFilter) {
@@ -97,14 +98,15 @@ final class BeatDetector {
     this.intervals = new double[candidates.size()];
   }
 
-  /// The beats among the candidates of a trace.
+  /// Returns the candidates that are heartbeats.
   static List<Candidate> detect(
       LeadSamples samples, List<Candidate> candidates, PtWaveFilter waveFilter) {
     return new BeatDetector(candidates, samples, waveFilter).detect();
   }
 
-  /// Returns, for each of at least three beats, the usual interval nearby. It is the median of the
-  /// means of two successive intervals, so an early beat and the pause after it do not change it.
+  /// Given the times of at least three beats, returns the typical interval around each. This is a
+  /// moving median of the means of two successive intervals, so an early beat and the pause after
+  /// it do not change it.
   static double[] usualIntervals(double[] seconds) {
     double[] means = new double[seconds.length];
     for (int i = 0; i < means.length; i++) {
@@ -155,8 +157,8 @@ final class BeatDetector {
     }
   }
 
-  /// Returns how closely a candidate resembles the beats around `near`. It uses the second-best
-  /// correlation, because a single match may be chance.
+  /// Returns how closely a candidate resembles the beats around index `near`. It uses the
+  /// second-best correlation, because a single match may be chance.
   static double similarity(Candidate candidate, List<Candidate> beats, int near) {
     double best = 0;
     double second = 0;
@@ -218,7 +220,9 @@ final class BeatDetector {
     return new ArrayList<>(beats.reversed());
   }
 
-  /// The cost of two successive beats. It is never negative.
+  /// Returns the cost of choosing the candidates at `from` and `to` as successive beats. It rises
+  /// if the interval is too long or too short, or if one wave could be the other's P or T wave. It
+  /// is never negative.
   private double cost(int from, int to) {
     Candidate first = candidates.get(from);
     Candidate second = candidates.get(to);
@@ -257,9 +261,9 @@ final class BeatDetector {
     return logAboveOne(MINOR_WAVE_RATIO * weaker * beat.sharpness() / wave.sharpness());
   }
 
-  /// Measures how much sharper a wave shortly before a candidate is. This catches the T wave of a
-  /// small ventricular beat, which can be larger than the beat itself and can resemble the normal
-  /// beats.
+  /// Returns a penalty that grows with how much sharper a wave shortly before the candidate is.
+  /// This catches the T wave of a small ventricular beat, which can be larger than the beat itself
+  /// and can resemble the normal beats.
   private double tWavePenalty(int index) {
     Candidate wave = candidates.get(index);
     double most = 1;

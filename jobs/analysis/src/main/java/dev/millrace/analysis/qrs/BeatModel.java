@@ -44,8 +44,8 @@ final class BeatModel {
 
   private static final double BLUNTER = 0.9;
 
-  /// Weak waves with this multiple of the model's frequency are normal beats next to large
-  /// ventricular ones.
+  /// Weak waves whose frequency exceeds this multiple of the model's are narrow, normal beats. They
+  /// only look weak because the reference beats are large ventricular ones.
   private static final double NARROWER_FREQUENCY_RATIO = 1.25;
 
   /// A real beat is followed, after `T_SECONDS`, by a T wave of at least `T_SHARE` times its size.

@@ -58,6 +58,8 @@ record BeatTemplate(
   /// ended by then, so its ratio is lower than this.
   private static final double MAX_P_FALL_RATIO = 3;
 
+  /// Builds the template of a group of beats.
+  ///
   /// @param times the times of the beats; at least one
   static BeatTemplate of(LeadSamples samples, double[] times, double intervalSeconds) {
     List<Shape> shapes = DoubleStream.of(times).mapToObj(time -> Shape.at(samples, time)).toList();
@@ -72,7 +74,8 @@ record BeatTemplate(
         hasP && hasSharpP(samples, times));
   }
 
-  /// Tests the width of the most prominent wave 110 to 220 ms before the beats.
+  /// Whether the most prominent wave 110 to 220 ms before the beats is narrow enough to be a P
+  /// wave.
   private static boolean hasSharpP(LeadSamples samples, double[] times) {
     double offsetSeconds =
         IntStream.rangeClosed(11, 22)
@@ -137,16 +140,18 @@ record BeatTemplate(
     return isUniform() && intervalSeconds < FAST_SECONDS && shape.hertz() < NARROW_HERTZ;
   }
 
-  /// Whether most beats of this shape follow a P wave, as they do in a bundle branch block.
+  /// Whether most groups of beats with this shape follow a P wave. Such beats are conducted from
+  /// the atria, as in a bundle branch block, and so aren't ventricular.
   ///
-  /// @param groups the templates of the whole block
+  /// @param groups the templates of all groups of beats in the block of samples being analysed
   boolean isConducted(List<BeatTemplate> groups) {
     List<BeatTemplate> alike = groups.stream().filter(this::resembles).toList();
     return intervalSeconds > FASTEST_WITH_P_SECONDS
         && 2 * alike.stream().filter(BeatTemplate::hasSharpP).count() > alike.size();
   }
 
-  /// Whether the rate and the width suggest ventricular tachycardia without any comparison.
+  /// Whether the rate and the width alone suggest ventricular tachycardia, without a comparison
+  /// with normal beats.
   boolean isWideTachycardia() {
     return mayBeWideTachycardia()
         && (intervalSeconds < VERY_FAST_SECONDS

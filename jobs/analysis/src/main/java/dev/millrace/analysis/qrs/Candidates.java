@@ -23,7 +23,8 @@ final class Candidates {
   /// How far from the envelope's peak to search for the largest deflection.
   private static final double SEARCH_SECONDS = 0.08;
 
-  /// How much larger a deflection must be if it does not have the usual polarity.
+  /// A deflection against the lead's dominant polarity is chosen only if it is larger by this
+  /// factor.
   private static final double OTHER_POLARITY = 1.3;
 
   /// The minimum local level, as a fraction of the whole block's level. It keeps the level from
@@ -55,7 +56,7 @@ final class Candidates {
     samples.absent.stream().forEach(i -> envelope[i] = 0);
   }
 
-  /// Returns the slope strength at each sample. The array is not a copy.
+  /// Returns the envelope's value at each sample. The array is not a copy.
   double[] envelope() {
     return envelope;
   }

@@ -16,7 +16,7 @@ final class Lead {
   /// The maximum noise value, which is also assigned to seconds in which the lead is absent.
   static final double WORST_NOISE = 1;
 
-  /// The distance from a beat at which its envelope has died down.
+  /// Half the width of a beat. The slopes within this distance of a beat don't count as noise.
   private static final double BEAT_SECONDS = 0.13;
 
   private static final int NEARBY_BEATS = 16;

@@ -31,8 +31,9 @@ final class LeadChoice {
   /// A wave that is further than this from every beat can't be a beat's P or T wave.
   private static final double APART_SECONDS = 0.36;
 
-  /// Multiples of the usual interval. An interval below `COMPLETE` has no missed beat, and one
-  /// above `LONG` may have one.
+  /// Multiples of the typical interval between beats. An interval below
+  /// `MAX_COMPLETE_INTERVAL_RATIO` has no missed beat, and one above `LONG_INTERVAL_RATIO` may have
+  /// one.
   private static final double MAX_COMPLETE_INTERVAL_RATIO = 1.2;
 
   private static final double LONG_INTERVAL_RATIO = 1.4;
@@ -46,7 +47,7 @@ final class LeadChoice {
     this.leads = leads;
   }
 
-  /// The beats in the order of time.
+  /// Returns the combined beats of all leads, in time order.
   static List<Chosen> beats(List<Lead> leads) {
     leads.forEach(lead -> lead.markSpikes(leads));
     LeadChoice choice = new LeadChoice(leads);
@@ -54,6 +55,9 @@ final class LeadChoice {
     return beats.size() < 3 ? beats : choice.corrected(beats);
   }
 
+  /// Returns the cost of using a lead in each second. It rises with noise, with artefacts (spikes),
+  /// with beats unlike their neighbours, and with beats that another lead shows clearly but this
+  /// one misses.
   private double[] costs(int index) {
     Lead lead = leads.get(index);
     double[] costs = new double[lead.wholeSeconds()];
@@ -133,6 +137,7 @@ final class LeadChoice {
     return beats;
   }
 
+  /// Fills unusually long intervals with beats from low-noise leads, and removes artefacts.
   private List<Chosen> corrected(List<Chosen> beats) {
     double[] usual =
         BeatDetector.usualIntervals(beats.stream().mapToDouble(Chosen::seconds).toArray());

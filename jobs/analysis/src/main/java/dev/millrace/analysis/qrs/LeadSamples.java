@@ -45,7 +45,7 @@ final class LeadSamples {
     return samples.length / hertz;
   }
 
-  /// The sample that is nearest to a time.
+  /// Returns the index of the sample that is nearest to a time.
   int index(double seconds) {
     return Math.clamp((int) (seconds * hertz + 0.5), 0, samples.length - 1);
   }
@@ -108,6 +108,8 @@ final class LeadSamples {
     return false;
   }
 
+  /// Marks runs of missing samples that last longer than `QrsFinder.BRIDGED_SECONDS`, and runs of
+  /// equal samples that last at least `QrsFinder.FLAT_SECONDS`.
   private void markAbsent() {
     int bridged = (int) (QrsFinder.BRIDGED_SECONDS * hertz) + 1;
     int from = 0;
@@ -123,8 +125,9 @@ final class LeadSamples {
     }
   }
 
-  /// Fills in absences, and shifts the following samples so that the lead continues at its previous
-  /// level. A step would look like a beat.
+  /// Fills missing and absent samples with the last valid value. After an absence, it shifts the
+  /// following samples so that the lead continues at its previous level, because a step would look
+  /// like a beat.
   private void fillAbsences() {
     double last = 0;
     double offset = Double.NaN;

@@ -58,8 +58,9 @@ final class Morphology {
   /// The share of the leads that must show the spike of a pacemaker.
   private static final double SPIKE_LEADS = 0.25;
 
-  /// Beats are not trusted where most of them exceed `MAX_NOISE`, or resemble no other beat by at
-  /// least `MIN_LIKENESS`.
+  /// A beat is poor if its correlation with similar beats is below `MIN_LIKENESS`, or if the noise
+  /// around it exceeds `MAX_NOISE`. It is reported as noisy if most of the beats around it are
+  /// poor.
   private static final double MAX_NOISE = 0.22;
 
   private static final double MIN_LIKENESS = 0.85;
@@ -126,7 +127,10 @@ final class Morphology {
     return own < 0 ? beat.seconds() : lead.seconds(own);
   }
 
-  /// Measures all beats in one lead, and returns its latest normal beat.
+  /// Compares all beats with their templates in one lead, and returns the lead's latest template of
+  /// a normal beat.
+  ///
+  /// @param earlier the lead's normal template from an earlier block, if any
   private @Nullable BeatTemplate compareIn(Lead lead, @Nullable BeatTemplate earlier) {
     double[] times = beats.stream().mapToDouble(beat -> secondsIn(lead, beat)).toArray();
     BeatTemplate ofBlock = template(lead, times, models(0, times.length, 0));

@@ -72,6 +72,8 @@ final class Oscillations {
     return lowestLeakage;
   }
 
+  /// Whether a lead has a distinct beat near this time, on a quiet baseline and at a rate too slow
+  /// for an oscillation.
   private static boolean showsBeats(Lead lead, double seconds) {
     int beat = lead.nearest(seconds);
     return beat > 0

@@ -58,8 +58,9 @@ final class PacingSpikes {
     return height > SHARE_OF_BEAT * samples.range(seconds - BEAT_SECONDS, seconds + BEAT_SECONDS);
   }
 
-  /// Whether a peak is an impulse, whose bend is nearly as large as when measured over three times
-  /// the width. The bend of an ordinary wave grows with the width.
+  /// Whether a peak is a narrow impulse. The bend of an ordinary wave grows steeply when it is
+  /// measured over three times the width, whereas an impulse already has much of that bend at the
+  /// narrow width.
   private static boolean isImpulse(double[] samples, int peak, int reach) {
     return bend(samples, peak, reach) > MIN_IMPULSE_RATIO * bend(samples, peak, 3 * reach);
   }

@@ -14,8 +14,8 @@ import java.util.TreeSet;
 /// wave. A removed wave that could also be a real early beat is remembered as *doubtful*. A wave's
 /// strength and sharpness are defined in `Candidate`.
 final class PtWaveFilter {
-  /// A recurring early beat follows its normal beat by more than this, so a closer wave may be a
-  /// companion.
+  /// A real early beat that recurs comes more than this long after the normal beat, so a closer
+  /// wave may be a companion.
   private static final double NEAR_SECONDS = 0.34;
 
   /// A wave between `NEAR_SECONDS` and this distance from a beat can be a companion only if no T
@@ -63,15 +63,16 @@ final class PtWaveFilter {
   /// shape distance between the companion and its beat.
   private static final double OWN_KIND = 0.7;
 
-  /// A companion has at most `SHARPEST` times its beat's sharpness, and at most
-  /// `MAX_PROMINENCE_RATIO` times its prominence.
+  /// A companion has at most `MAX_SHARPNESS_RATIO` times its beat's sharpness, and at most
+  /// `MAX_PROMINENCE_RATIO` times its prominence (see `isBlunter`).
   private static final double MAX_SHARPNESS_RATIO = 1.05;
 
   private static final double MAX_PROMINENCE_RATIO = 0.85;
 
   private static final int NEARBY_WAVES = 12;
 
-  /// The fraction of the waves of each kind that must be accompanied by the other kind.
+  /// A pairing of beat and companion recurs if at least this fraction of the similar waves nearby
+  /// have the same partner.
   private static final double MIN_SHARE = 0.7;
 
   private static final int MIN_BEATS = 3;
@@ -165,8 +166,9 @@ final class PtWaveFilter {
         && Math.abs(samples.at(seconds + FAR_SECONDS) - base) < SMALLEST_T * Math.abs(height);
   }
 
-  /// Whether a wave can't be the T wave of the beat before it. Either it swings to both sides, or
-  /// the beat has had its T wave and the wave has one too, however small.
+  /// Whether a wave is a QRS complex, and can't be the T wave of the beat before it. Either it
+  /// swings to both sides of the baseline, or the beat's T wave has already passed and the wave is
+  /// followed by a T wave of its own, however small.
   private boolean isComplexAfter(Candidate wave, Candidate beat) {
     double at = wave.seconds();
     return at - beat.seconds() >= AFTER_T_SECONDS
@@ -209,6 +211,8 @@ final class PtWaveFilter {
     return samples.range(wave.seconds() - T_FROM_SECONDS, wave.seconds() + T_FROM_SECONDS);
   }
 
+  /// Whether the wave at `index` is a companion of the beat at `neighbour`: it is close to the
+  /// beat, isn't a beat itself, has a different and blunter shape, and the pair recurs nearby.
   private boolean accompanies(int index, int neighbour) {
     if (neighbour < 0 || neighbour == waves.size()) {
       return false;

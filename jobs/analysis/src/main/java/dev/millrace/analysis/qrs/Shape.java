@@ -105,7 +105,7 @@ final class Shape {
     return Math.sqrt(Math.max(0, 2 - 2 * correlation(other)) + 2 * sizes * sizes);
   }
 
-  /// Returns the smallest `distance` between this shape and any shape in `trace` that is centred
+  /// Returns the smallest `distance` between this shape and any shape in `samples` that is centred
   /// within `reachSeconds` of `seconds`.
   double distanceNear(LeadSamples samples, double seconds, double reachSeconds) {
     double least = Double.POSITIVE_INFINITY;

@@ -116,7 +116,8 @@ public record EcgSummary(
       double burden,
       List<Report.Stretch> longest,
       Optional<Double> undecidedSeconds) {
-    /// Whether the undecided time could raise the burden by no more than a quarter.
+    /// Whether the burden is reliable: even if all of `undecidedSeconds` were fibrillation, it
+    /// would rise by no more than a quarter.
     public boolean conclusive() {
       return undecidedSeconds.orElse(0.0) <= seconds / 4;
     }

@@ -108,8 +108,8 @@ public final class Findings {
     setting = ofTemplate;
   }
 
-  /// Suppresses the suggestion of another template, because all templates that could be suggested
-  /// are for adults.
+  /// Stops the report from suggesting another template. All templates that could be suggested are
+  /// for adults, so they don't suit every recording.
   public void proposeNoTemplate() {
     proposesTemplate = false;
   }

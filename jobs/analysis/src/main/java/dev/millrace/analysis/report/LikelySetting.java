@@ -8,8 +8,17 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// Guesses the setting of a recording, such as a ward or sleep, from its vital signs, time and
-/// duration. The guess is only a suggestion, and changes no statistic or outcome.
+/// Guesses the setting of a recording from its vital signs, start time and duration. The guess is
+/// only a suggestion, and changes no statistic or outcome. The first rule that applies decides:
+///
+/// 1. A blood pressure suggests a ward.
+///
+/// 2. A recording with respiration, or one shorter than 3 hours, suggests nothing.
+///
+/// 3. Up to 13 hours of pulse or SpO2 that begin between 19:00 and 03:59 suggest sleep.
+///
+/// 4. At least 8 hours of pulse, without SpO2 and with a mean rate of at most 100, suggest daily
+///    life.
 final class LikelySetting {
   private static final double HOUR_SECONDS = 3600;
   private static final Pattern BEDTIME = Pattern.compile(".*T(?:19|2\\d|0[0-3]):.*");

@@ -68,7 +68,8 @@ public record Report(
   public static final String NOTICE =
       "Millrace is not a medical device. Do not use it to diagnose or to monitor a patient.";
 
-  /// Rejected rows that might have changed the outcome.
+  /// The rejected rows of one person that have abnormal values, and so might have changed the
+  /// outcome.
   ///
   /// @param person empty if the rows name no known person
   /// @param line the line number of the first such row
@@ -94,19 +95,18 @@ public record Report(
 
   /// The vital signs of one person.
   ///
-  /// @param news2 absent if the template asks for no score
+  /// @param news2 the NEWS2 early warning scores; absent if the template asks for no score
   /// @param from the time of the first row, formatted as in the CSV files
   /// @param seconds the time from the first row until the last value expires
   /// @param frozen the longest period in which no vital sign changes, if that suggests a device
   ///   fault
-  /// @param zeros the worst stretch in which a vital sign reads 0, unless it looks like a loose
-  ///   sensor
-  /// @param together the worst stretch in which several vital signs score NEWS2 points
+  /// @param zeros for each vital sign that reads 0, the worst period in which it does
+  /// @param together the worst period in which several vital signs score NEWS2 points
   /// @param oxygen the highest oxygen flow in litres per minute. A concentration counts as the flow
   ///   that would produce it
   /// @param notes the alarm or note columns that contain text, but no critical alarm
   /// @param alarm the cells that name a critical alarm, with the text of the first
-  /// @param supplies the numeric columns that were searched for `oxygen`
+  /// @param supplies the numeric columns about oxygen supply, from which `oxygen` is taken
   public record Person(
       String name,
       Map<String, Sign> signs,
@@ -213,14 +213,16 @@ public record Report(
           : (double) (low ? below : above) / (double) values.count();
     }
 
-    /// Whether the episodes beyond a limit are all mild, but moderate by their total duration.
+    /// Whether every episode beyond a limit is mild, but their total duration makes them a moderate
+    /// finding.
     public boolean addsUp(boolean low) {
       return worstEpisodes.stream()
               .noneMatch(one -> one.low == low && one.severity != Severity.MILD)
           && Episode.addUp(secondsBeyond(low), shareBeyond(low));
     }
 
-    /// Returns an episode with its severity raised to that of the finding to which it contributes.
+    /// Returns an episode with its severity raised to moderate, if the mild episodes beyond its
+    /// limit add up to a moderate finding.
     public Episode asJudged(Episode one) {
       return addsUp(one.low)
           ? new Episode(

@@ -6,8 +6,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /// A warning about a recording. Some warnings prevent the analysis from concluding that nothing
-/// stands out. That depends only on the code, so the text can be reworded, and can quote column
-/// names, without changing an outcome.
+/// stands out. Whether a warning does so depends only on its `code`, so the text can be reworded,
+/// and can quote column names, without changing an outcome.
 ///
 /// @param code one of the constants of this class. A reader treats an unknown code like [#OTHER]
 /// @param text the same text as in [Report#warnings]

@@ -39,6 +39,7 @@ import java.util.regex.Pattern;
 /// Each file has two paths: `place` is its full, unique path, and `path` is relative to the folder
 /// that the user selected.
 public final class Recordings {
+  /// Matches an extension and an optional compression suffix, such as `.csv` or `.csv.gz`.
   private static final Pattern FILE_EXTENSION =
       Pattern.compile("(?i)(?<=[^./])(?:\\.[a-z]{2,4})?(?:\\.gz|\\.zst)?$");
 
@@ -110,6 +111,9 @@ public final class Recordings {
         .toList();
   }
 
+  /// Whether an earlier analysis wrote this file. That applies to all files and charts of a folder
+  /// that has both a report and `rejects.csv`. In a folder that has a report but no `rejects.csv`,
+  /// it applies only to the report and the cohort table.
   private static boolean isResult(String path, Set<String> all) {
     String folder = path.replaceFirst("(?:charts/\\d+\\.levels|[^/]*)$", "");
     return all.contains(folder + Report.FILE)

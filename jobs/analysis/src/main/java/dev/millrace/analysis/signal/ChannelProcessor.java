@@ -62,8 +62,9 @@ final class ChannelProcessor {
     this.chart = isVitalSign ? null : new ChartWriter(output, findings.chartFile());
   }
 
-  /// Whether a vital sign's statistics are in a different unit than the template's range, as with
-  /// temperatures in °F.
+  /// Whether a vital sign seems to be in a different unit than the template's range, as with
+  /// temperatures in °F. This is assumed if its mean is outside the range although none of its
+  /// values was flagged.
   private boolean hasOtherUnit(Column column, Map<String, Report.Sign> signs) {
     Report.Sign found = signs.getOrDefault(channel.name(), signs.get(column.name()));
     return found != null

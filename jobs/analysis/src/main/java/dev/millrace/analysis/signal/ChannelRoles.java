@@ -16,11 +16,11 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/// Classifies each channel of a WFDB or EDF recording as an ECG lead, a vital sign ("sign") or
-/// another waveform, based on its name, unit, sampling rate and values.
+/// Classifies each channel of a WFDB or EDF recording as an ECG lead, a vital sign or another
+/// waveform, based on its name, unit, sampling rate and values.
 final class ChannelRoles {
-  /// If no channel is faster than this, all channels are treated as measurements, regardless of
-  /// their names.
+  /// If no channel is faster than this, even channels that the template doesn't know are treated as
+  /// vital signs rather than waveforms.
   static final double FASTEST_TREND_HERTZ = 10;
 
   private static final Pattern UNNAMED = Pattern.compile("(?:.*signal|sig|channel|ch|col)?\\d*");
@@ -89,6 +89,9 @@ final class ChannelRoles {
     return where(i -> hertz(i) > FASTEST_TREND_HERTZ).isEmpty();
   }
 
+  /// Returns the lead that the template names, or else the channels that are named like ECG leads,
+  /// or else those whose samples look like an ECG. As a last resort, returns the first fast channel
+  /// in millivolts that has a generic name such as `ch1`.
   private List<Integer> findLeads(Consumer<String> warnings) throws IOException {
     if (template.lead().isPresent()) {
       return where(i -> normalizedName(i).equals(Column.fold(template.lead().get())));

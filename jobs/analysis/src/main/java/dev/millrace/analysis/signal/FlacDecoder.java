@@ -46,16 +46,16 @@ final class FlacDecoder {
       require(in.unsigned(32) == MAGIC);
       boolean last = in.unsigned(1) == 1;
       require(in.unsigned(31) == STREAM_INFO_BYTES);
-      in.skipBytes(2); // the shortest block
+      in.skipBytes(2); // Skip the minimum block size.
       int longest = in.unsigned(16);
-      in.skipBytes(6); // the sizes of frames
-      in.unsigned(20); // the rate, which WFDB does not use
+      in.skipBytes(6); // Skip the minimum and maximum frame sizes.
+      in.unsigned(20); // Skip the sampling rate, which WFDB does not use.
       int channels = in.unsigned(3) + 1;
       this.bits = in.unsigned(5) + 1;
       require(channels * longest <= SAMPLES_PER_BUFFER_BYTE * bufferBytes);
       this.block = new int[channels][longest];
       in.unsigned(4);
-      in.skipBytes(20); // the number of samples, and their MD5
+      in.skipBytes(20); // Skip the number of samples and their MD5.
       while (!last) {
         last = in.unsigned(8) >= 0x80;
         in.skipBytes(in.unsigned(24));
@@ -115,7 +115,7 @@ final class FlacDecoder {
     int lengthCode = in.unsigned(4);
     int rateCode = in.unsigned(4);
     int assignment = in.unsigned(4);
-    in.unsigned(4); // the bits of a sample, again
+    in.unsigned(4); // Skip the sample size, which is known from the stream header.
     // Skip the frame number, which has a variable-length encoding like that of UTF-8.
     in.skipBytes(Integer.numberOfLeadingZeros(~(in.unsigned(8) << 24)) - 1);
     length =
@@ -128,7 +128,7 @@ final class FlacDecoder {
           default -> 1 << lengthCode;
         };
     in.skipBytes(rateCode < 12 ? 0 : rateCode == 12 ? 1 : 2);
-    in.skipBytes(1); // a CRC-8, which the CRC-16 covers
+    in.skipBytes(1); // Skip the header's CRC-8, because the frame's CRC-16 also covers the header.
     require(length > 0 && length <= block[0].length && assignment <= MID_SIDE);
     require(block.length == (assignment < LEFT_SIDE ? assignment + 1 : 2));
     return assignment;

@@ -51,8 +51,8 @@ final class NumberRows {
   private final long[] cachedTexts = new long[CACHE_SLOTS];
   private final byte[] cachedLengths = new byte[CACHE_SLOTS];
 
-  // Times increase slowly, so all but their last three digits can usually be copied from the
-  // previous row.
+  // Times increase slowly, so all but their last three digits (the "head") can usually be copied
+  // from the previous row. For example, 3600.124 and 3600.128 share the head `3600.`.
   private long headFrom;
   private int headDecimals = -1;
   private long headText;

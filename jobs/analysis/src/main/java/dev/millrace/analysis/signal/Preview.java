@@ -10,7 +10,7 @@ final class Preview implements SignalReader.Frames {
   private static final double SECONDS = 30;
   private static final double LONGEST_WAIT_SECONDS = 3600;
 
-  /// The most samples of all channels together.
+  /// The maximum number of samples to collect, across all channels.
   private static final int MAX_SAMPLES = 1 << 21;
 
   private final Sampled[] channels;

@@ -22,7 +22,12 @@ public final class SignalRedaction {
   private static final int IDENTITY_TO = 168;
   private static final int ONSET_BYTES = 64;
   private static final Pattern START_DATE = Pattern.compile("Startdate (?:X|\\d\\d-\\w{3}-\\d{4})");
+
+  /// Matches the time at the start of an EDF+ annotation, such as `+12.5`, with the separator byte
+  /// that follows it.
   private static final Pattern ONSET = Pattern.compile("[-+]\\d+(?:\\.\\d*)?[\\x14\\x15]");
+
+  /// Matches a comment line in a WFDB header: a line whose first printable ASCII character is `#`.
   private static final Pattern COMMENT =
       Pattern.compile("(?<![^\\r\\n])[^!-~\\r\\n]*+#[^\\r\\n]*+");
 
@@ -105,7 +110,8 @@ public final class SignalRedaction {
       return count;
     }
 
-    /// Each blanked annotation keeps its onset, which is the time of the data record.
+    /// Blanks the annotation signals of the data record at file offset `record`. Each keeps its
+    /// first onset, which is the time of the data record.
     private void blankAnnotations(Span read, long record) {
       long from = record;
       for (EdfHeader.Signal signal : header.signals()) {

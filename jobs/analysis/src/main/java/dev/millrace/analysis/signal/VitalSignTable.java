@@ -14,8 +14,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Presents the vital signs of an EDF or WFDB recording as a table, so that they can be analysed
-/// like those in a CSV file. A sign that is stored at a waveform's sampling rate only repeats its
-/// values, so the table keeps just the first value of each second. Not thread-safe.
+/// like those in a CSV file. A vital sign that is stored at a waveform's sampling rate only repeats
+/// its values, so the table keeps just the first value of each second. Not thread-safe.
 final class VitalSignTable implements SignalReader.Frames, Rows.Opener {
   private final Output output;
   private final Findings findings;

@@ -48,8 +48,8 @@ enum WfdbFormat {
     return code > 500;
   }
 
-  /// Returns the sample value that marks a missing sample, which is the lowest value that the
-  /// format can store.
+  /// Returns the sample value that marks a missing sample. It is the lowest value that the format
+  /// can store, or the lowest 16-bit value for `DIFFERENCES`.
   int invalid() {
     return this == DIFFERENCES ? Short.MIN_VALUE : -1 << (bits - 1);
   }

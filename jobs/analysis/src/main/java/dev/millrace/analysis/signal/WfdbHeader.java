@@ -34,8 +34,13 @@ record WfdbHeader(
   static final String NOTHING = "~";
 
   private static final int MAX_BYTES = 4 << 20;
+
+  /// Matches a signal's format field, `format[xSamplesPerFrame][:skew][+offset]`, such as
+  /// `16x2:3+512`.
   private static final Pattern FORMAT =
       Pattern.compile("(\\d{1,3})(?:x(\\d{1,6}))?(?::(\\d{1,6}))?(?:\\+(\\d{1,15}))?");
+
+  /// Matches a signal's gain field, `gain[(baseline)][/unit]`, such as `200(1024)/mV`.
   private static final Pattern GAIN = Pattern.compile("([^(/]+)(?:\\((-?\\d+)\\))?(?:/(.*))?");
 
   /// The specification of one signal.

@@ -233,8 +233,8 @@ final class WfdbReader implements SignalReader {
       Signal signal = segment.signals().get(i);
       double resolution = 1 / Math.abs(signal.gain());
       Channel known = channels.get(keys.get(i));
-      // A layout segment only declares a signal, often without a gain, so use the first segment
-      // that has samples.
+      // A layout segment only declares a signal, often without a gain, so take the unit from the
+      // first segment that has samples.
       boolean first = signal.format() != WfdbFormat.NONE && channelsWithSamples.add(keys.get(i));
       if (first && signal.unit().equals(Channel.ADC_UNIT)) {
         warnings.accept(

@@ -29,7 +29,8 @@ final class CellReader {
   private static final Pattern ALARM =
       Pattern.compile("(?i)asy(?:s|stol[ei]e?)?|v[- ]?fib|vf|apn(?:o?ea|oe)?");
 
-  /// A bound such as `<90` that equals a limit is stored as a value this far beyond the limit.
+  /// When a cell holds a bound that equals the field's limit, such as `<90` with a lower limit of
+  /// 90, the stored value lies this far beyond the limit: 89.9.
   private static final double BOUND_OFFSET = 0.1;
 
   private static final int MAX_CELLS_OF_ROW = 20_000;
@@ -54,9 +55,11 @@ final class CellReader {
   private final long highestOrdinary;
   private final long[] codes;
 
+  /// Creates a reader for one field.
+  ///
+  /// @param index the field's index in the table's `Fields`
   /// @param item whether the field comes from a table with one row per measurement, where it may
   ///   have both numbers and texts
-  /// @param decimalMark the decimal mark
   CellReader(int index, Field field, boolean item, MissingCodes missing, char decimalMark) {
     Column column = field.column();
     this.index = index;
@@ -203,8 +206,9 @@ final class CellReader {
     }
   }
 
-  /// Reads a bound such as `<70`, which means at most 70. A bound inside the limits, such as `<95`,
-  /// does not show whether a limit was crossed.
+  /// Reads a bound such as `<70`, and stores its number as an inferred value. A bound that doesn't
+  /// show whether a limit was crossed, such as `<95` with a lower limit of 90, is marked as off the
+  /// scale instead.
   private void readBound(Quantity.Bound bound, String text, Cells into) {
     double value = field.scale().apply(bound.value());
     double limit =

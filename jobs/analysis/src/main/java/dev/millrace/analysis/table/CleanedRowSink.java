@@ -42,8 +42,8 @@ final class CleanedRowSink implements ExternalSort.Sink, AutoCloseable {
   /// too.
   private final double[][] looseSensorCodes;
 
-  /// The rows of the current block. An entry that carries `EvenRows` represents only those rows,
-  /// and not its own.
+  /// The rows of the current block. An entry that carries `EvenRows` stands only for those
+  /// following rows. The row that precedes them has an entry of its own.
   private List<Reading> rows = new ArrayList<>();
 
   private List<Moments> moments = new ArrayList<>();

@@ -85,10 +85,13 @@ final class ClockSteps {
       IntStream.range(0, probes).filter(i -> micros[i] == time).forEach(sameTime::set);
     }
 
+    /// Whether more than half of the probes have exactly the same time as an earlier row.
     boolean repeatsTimes() {
       return sameTime.cardinality() * 2 > probes;
     }
 
+    /// Whether enough earlier rows cover the probes' time range (at least half as many as there are
+    /// probes), and fewer than half of the compared rows have the same values.
     boolean hasNewValues() {
       return earlierRows * 2 >= probes
           && repeated.cardinality() * 2L < Math.min(probes, earlierRows);

@@ -21,7 +21,8 @@ final class EvenRowScanner {
 
   private static final int MAX_NUMBER_CHARS = 8;
 
-  /// A stamp is a time as `TimeParser` encodes it: microseconds, shifted left by one bit.
+  /// The number of stamp units in a second. A stamp is a time as `TimeParser` encodes it:
+  /// microseconds, shifted left by one bit.
   private static final long STAMPS_PER_SECOND = 2_000_000;
 
   private final TimeParser parser;
@@ -52,8 +53,9 @@ final class EvenRowScanner {
     this.constants = new String[readers.length];
   }
 
-  /// Returns the rows that continue the row at `index`, with times relative to it, or null if there
-  /// are too few. The last such row is excluded, because the row after it may be its duplicate.
+  /// Returns the block of evenly spaced rows that follows the row at `index`, with times relative
+  /// to that row, or null if there are too few. The last evenly spaced row is left out of the
+  /// block, because the row after it may be its duplicate.
   @Nullable EvenRows scan(List<Table.Row> rows, int index, RowReader.Valid first) {
     if (!prepare(rows.get(index), first.cells())) {
       return null;

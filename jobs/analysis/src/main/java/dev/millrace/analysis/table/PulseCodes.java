@@ -26,8 +26,8 @@ final class PulseCodes {
   private final Fields fields;
   private final int[] pulseFields;
 
-  /// The latest value of each heart rate field in `pulses` (NaN if it was dropped), and the row
-  /// that it came from.
+  /// The latest value of each heart rate field in `pulseFields` (NaN if it was dropped), and the
+  /// row that it came from.
   private final double[] rates;
 
   private final @Nullable Reading[] rows;

@@ -19,7 +19,8 @@ import java.util.stream.IntStream;
 /// Inspects rejected rows for abnormal values, so that a recording does not appear normal merely
 /// because its worst rows were rejected. Not thread-safe.
 final class RejectedRowInspector {
-  /// Beyond this many persons, rejected rows are attributed to no one, and so count for everyone.
+  /// The maximum number of persons that are tracked separately. Rejected rows of any further person
+  /// are recorded without a person, which makes them count for every person in the recording.
   private static final int MAX_PERSONS = 1000;
 
   private static final int MAX_VALUES = 4;

@@ -29,8 +29,9 @@ final class RoundedTimes implements ExternalSort.Sink {
   /// two overlapping exports.
   private static final int NEAR_LINES = 4;
 
-  /// Rounding halves alternately up and down can give a surplus of exactly one, but not for more
-  /// than this many timestamps.
+  /// The surplus can be exactly one without any duplicate, if the recorder rounds times that lie
+  /// halfway between two timestamps alternately up and down. If it stays at one for more than this
+  /// many timestamps, a held-back row is treated as a duplicate.
   private static final int MAX_TIES = 32;
 
   private static final double TOLERANCE = 1e-6;

@@ -227,7 +227,8 @@ final class RowReader {
       }
       Cells cells = cells(texts);
       Reading.Series series = series(texts);
-      // Don't let the time of a short row be mistaken for a value.
+      // Skip an interpretation that leaves the time column empty, because it would read the row's
+      // time as a value.
       if (cells != null && (mismatchPosition == last || !time.text(texts).isEmpty())) {
         guesses.add(new RejectedRowInspector.Guess(series == null ? "" : series.person(), cells));
       }

@@ -56,6 +56,8 @@ public final class TableAnalysis {
   private @Nullable String firstPerson;
   private boolean severalPersons;
   private long lastLine;
+
+  /// The last valid row, in file order.
   private @Nullable Reading previous;
 
   /// The number of steps between consecutive rows that are not gaps, and their total length.

@@ -48,6 +48,9 @@ final class WaveTable implements Algorithm {
   private long rowsOfLastTime;
   private long stepMicros;
 
+  /// Prepares a counter and a chart for each waveform column, and the ECG analysis if there are
+  /// leads.
+  ///
   /// @param timeFormatter formats seconds since the first row as a time in the table's format
   WaveTable(
       Layout layout,

@@ -49,9 +49,9 @@ public final class BuiltIn {
     return ALL.stream().filter(template -> template.name().equals(name)).findFirst();
   }
 
-  /// Whether this name may not be used for a stored template. Only the first three built-in names
-  /// are reserved. Users had templates named `sleep` before one was built in, so a stored template
-  /// hides any other built-in one.
+  /// Whether this name may not be used for a stored template. Only `standard`, `vitals` and `ecg`
+  /// are reserved. A stored template may have any other built-in name, and then takes precedence,
+  /// because users had templates named `sleep` before one was built in.
   public static boolean isReserved(String name) {
     return List.of("standard", "vitals", "ecg").contains(name);
   }

@@ -5,6 +5,8 @@ package dev.millrace.analysis.template;
 ///
 /// @param match a file name, or the end of a path. `*` matches any characters
 public record FileAnswer(String match, String setting, String value) {
+  /// Whether `match` fits the end of a path. For example, `bed*.csv` applies to `ward/bed7.csv`,
+  /// but not to `ward/oldbed7.csv`.
   public boolean appliesTo(String path) {
     String[] parts = ("/" + match).split("\\*", -1);
     String text = "/" + path;

@@ -17,7 +17,8 @@ import java.util.stream.Stream;
 ///
 /// @param understood whether all words were recognized
 public record NameWords(Set<Term> terms, boolean understood) {
-  /// The meanings of the words in `words.txt`.
+  /// The meanings of the words in `words.txt`. `OTHER` marks a word that rules out a vital sign,
+  /// and `NEUTRAL` one that is recognized but doesn't affect the meaning.
   public enum Term {
     HEART_RATE,
     HEART,
@@ -59,10 +60,14 @@ public record NameWords(Set<Term> terms, boolean understood) {
   private static final Pattern WORD = Pattern.compile("[\\p{L}\\p{N}]+");
   private static final Pattern CAMEL_CASE_BOUNDARY =
       Pattern.compile("(?<=[\\p{Ll}\\d])(?=\\p{Lu}(?!2))|(?<=\\p{Lu})(?=\\p{Lu}\\p{Ll})");
+
+  /// Matches what is removed before a name is split: accents, the `room` of `room air`, `/min` or
+  /// `per minute`, and the hyphen of `R-R`.
   private static final Pattern IGNORED =
       Pattern.compile("(?i)\\p{M}|room(?=[ _-]?air)|(?:/|per[ _]?)min(?:ute)?|(?<=\\br)-(?=r\\b)");
 
-  /// Matches names such as `NBPs` or `ART-M`.
+  /// Matches blood pressure names in which one letter stands for systolic, diastolic or mean, such
+  /// as `NBPs` or `ART-M`.
   private static final Pattern ONE_LETTER_PART =
       Pattern.compile("(?i)(?<![a-z])(?!bpm)(n?i?bp|abp|art)\\d?[ _(-]*([sdm])(?![a-z])");
 
@@ -107,7 +112,8 @@ public record NameWords(Set<Term> terms, boolean understood) {
     return new NameWords(terms, understood).inContext();
   }
 
-  /// Resolves the words whose meaning depends on the others.
+  /// Resolves the words whose meaning depends on the others. For example, an `INSPIRED` word
+  /// together with oxygen means supplied oxygen, and with anything else it rules out a vital sign.
   private NameWords inContext() {
     Set<Term> resolved = EnumSet.copyOf(terms);
     resolved.removeAll(Set.of(Term.INSPIRED, Term.VENTILATOR, Term.SITE));

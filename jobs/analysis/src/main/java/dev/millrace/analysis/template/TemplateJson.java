@@ -81,8 +81,8 @@ public final class TemplateJson {
     return parse(new String(RecordJson.bytes(fields), UTF_8));
   }
 
-  /// Returns the template's columns, changed so that `name` refers to the given vital sign, or to
-  /// no sign.
+  /// Returns the template's columns, changed so that the file column `name` is read as the given
+  /// vital sign. If `sign` is `none`, it is read as a plain number.
   private static List<Column> withMeaning(Template template, String name, String sign) {
     String folded = Column.fold(name);
     Optional<Column> found = template.findByNameOrAlias(sign).or(() -> OptionalSigns.named(sign));

@@ -37,11 +37,16 @@ public final class ChartedTexts {
           + CRITICAL.pattern()
           + ")";
 
+  /// Matches the end of the text before an alarm word if it negates that word, as `no` or `history
+  /// of` does.
   private static final Pattern DENIED =
       Pattern.compile(
           "(?i)\\b(?:no|not|nil|without|denie[sd]|keine?|history|hx|h/o|(?:seen|signed|checked) by) (?:"
               + WORDS_WITHIN_NEGATION
               + "[ /]+)*$");
+
+  /// Matches the text after an alarm word if it negates that word or describes a monitor setting,
+  /// as in `asystole: none` or `apnea alarm delay`.
   private static final Pattern DENIED_AFTER =
       Pattern.compile(
           "(?i)[:=] ?(?:none|no|nil|0) *(?:$|[,;])| (?:alarm )?(?:limit|delay|set to)\\b");
@@ -87,8 +92,9 @@ public final class ChartedTexts {
     return firstAffirmed(ARREST, alarm).isPresent();
   }
 
-  /// Shortens the text of an alarm for the report. The alarm is rated by this excerpt, so if a long
-  /// note mentions an arrest only later, the excerpt starts there.
+  /// Shortens the text of an alarm for the report. The alarm's severity is later judged from this
+  /// excerpt, so if a long note mentions an arrest only after the first `SHOWN_CHARS` characters,
+  /// the excerpt starts at that mention.
   static String excerpt(String alarm) {
     String beginning = Text.printable(alarm, SHOWN_CHARS);
     if (namesArrest(beginning)) {

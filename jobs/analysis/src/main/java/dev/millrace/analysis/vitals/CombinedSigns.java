@@ -46,7 +46,8 @@ final class CombinedSigns {
   private final long[] heldMicros = new long[TRIGGERS.size()];
   private final long[] fromMicros = new long[TRIGGERS.size()];
 
-  /// The sum of `points`, which is never less than the score.
+  /// The sum of `points`. It is an upper bound for the score, which ignores old values and counts
+  /// only the worst column of each parameter.
   private int total;
 
   private long lastMicros;
@@ -96,8 +97,8 @@ final class CombinedSigns {
     return bands;
   }
 
-  /// Begins the next moment. The previous values are assumed to have lasted until then, but not
-  /// across a gap.
+  /// Advances to the time of the next row. The previous values are assumed to have lasted until
+  /// then, but for at most three times the previous step, so that a gap doesn't count.
   void advanceTo(long micros) {
     long step = moments++ == 0 ? 0 : Math.max(0, micros - lastMicros);
     if (total >= TRIGGERS.getFirst().points || heldMicros[0] > 0) {
@@ -148,8 +149,8 @@ final class CombinedSigns {
     }
   }
 
-  /// Whether the score has been at a trigger level for long enough that a dropped zero reading must
-  /// not cancel any points.
+  /// Whether the score has been at a trigger level for at least `EpisodeZeros.MIN_SEEN_MICROS`. If
+  /// so, a zero reading that is dropped as "no signal" must not cancel its field's points.
   boolean isInEpisode() {
     return heldMicros[0] >= EpisodeZeros.MIN_SEEN_MICROS;
   }

@@ -75,8 +75,9 @@ final class DataGaps {
     }
   }
 
-  /// Records a cell that is not a number. A monitor's message such as `probe off` is treated as a
-  /// gap only.
+  /// Records a cell that is not a number, if the vital sign has limits. In a continuously measured
+  /// sign, a text without digits is taken for a monitor's message, such as `probe off`, and counts
+  /// only as a gap.
   void unreadable(long micros, String text) {
     if (hasLimits && (intermittent || text.chars().anyMatch(Character::isDigit))) {
       unreadable = Optional.of(counted(unreadable, micros, text));
@@ -98,8 +99,8 @@ final class DataGaps {
     }
   }
 
-  /// Records the last value before a period without values. It is reported if it would have been a
-  /// finding had it lasted through the first five minutes of that period.
+  /// Records the last value before a period without values. The value is reported if it would reach
+  /// a `Threshold` by persisting through that period, of which at most five minutes count.
   void lastValue(long micros, double value, long unseenMicros) {
     if (cutOff.isEmpty()
         && Threshold.isReached(

@@ -96,7 +96,8 @@ final class Desaturations {
     byFour.add(value, mean);
   }
 
-  /// Updates the floor and the ceiling. It searches only when one of them has become too old.
+  /// Updates the minimum and maximum of the last 10 seconds. It rescans those seconds only when one
+  /// of the two has become too old.
   private void followExtremes(double value) {
     if (seconds > 1 && seconds - Math.min(floorSecond, ceilingSecond) < MIN_SECONDS) {
       widen(value, seconds);
@@ -120,6 +121,8 @@ final class Desaturations {
     }
   }
 
+  /// Tracks the rises and falls of at least `SWING_POINTS`, and records the peak at which each rise
+  /// turns into a fall.
   private void followSwings() {
     if (peaks[0] > 0 && seconds - peakSecond > BASELINE_SECONDS) {
       forgetPeaks();

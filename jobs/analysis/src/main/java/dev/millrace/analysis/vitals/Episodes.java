@@ -32,7 +32,8 @@ final class Episodes {
   /// The limit, or NaN if the sign has none.
   private final double limit;
 
-  /// Whether this is the template's limit, whose episodes are written to the result.
+  /// Whether `limit` comes from the template, as opposed to `nearlyBelow`. Only episodes beyond a
+  /// template's limit are written to the results.
   private final boolean isTemplateLimit;
 
   private final List<Threshold> thresholds;
@@ -106,8 +107,8 @@ final class Episodes {
 
   /// Adds a value that lasts for `lengthMicros`.
   ///
-  /// @param isSpotCheck whether the value is a spot check, so that it can't be assumed to have been
-  ///   brief
+  /// @param isSpotCheck whether the value is an isolated measurement. Its duration is unknown, so
+  ///   it reaches a threshold without lasting for the minimum duration
   void add(long micros, double value, long lengthMicros, boolean isSpotCheck) throws IOException {
     if (isBeyond(value)) {
       addBeyond(micros, value, lengthMicros, isSpotCheck);

@@ -15,7 +15,7 @@ final class FrozenValues {
   private static final int MIN_REPEATS = 20;
 
   /// If the values change only 1 to 9 times in the whole recording, they are considered naturally
-  /// steady and are not reported as frozen.
+  /// steady and are not reported as frozen. Values that never change at all are reported.
   private static final int MIN_CHANGES = 10;
 
   /// A step is a gap if it is longer than both this and three times the previous step.

@@ -18,7 +18,8 @@ public final class News2 {
     return Column.fold(column.unit().orElse("")).matches("(?:deg)?f(?:ahrenheit)?");
   }
 
-  /// The points of each parameter that is known.
+  /// Returns the points of each parameter in `values`. On scale 2, an SpO2 of 93 or more can't be
+  /// scored without knowing whether oxygen is given, so it is then omitted.
   ///
   /// @param values in the chart's units. Oxygen is 1 when it is given, and consciousness is 1 for
   ///   anything but alert; otherwise both are 0

@@ -18,6 +18,9 @@ public final class News2Codes {
 
   private static final Pattern OXYGEN =
       Pattern.compile("y|yes|ja?|true|(?:on |supplemental )?(?:(?:" + DEVICE + ")(?:[ ,/-]+|$))+");
+
+  /// Matches a number with an optional unit, such as `2 l/min` or `28%`. The lookbehind skips the 2
+  /// in `o2`, and keeps a match from starting inside a number.
   private static final Pattern AMOUNT =
       Pattern.compile("(?<!^o| o|\\d)(\\d{1,3}(?:[.,]\\d+)?) ?(?:%|l(?:pm|/min|itres?|iters?)?)?");
   private static final Pattern CANNULA =
@@ -56,7 +59,7 @@ public final class News2Codes {
     return OXYGEN.matcher(amount.replaceAll(" ").strip()).matches() ? 1 : Double.NaN;
   }
 
-  /// The first amount that a text names, or NaN.
+  /// Returns the first amount of oxygen in a text, or NaN if there is none.
   static double amount(String text) {
     Matcher found = AMOUNT.matcher(text.toLowerCase(Locale.ROOT));
     return found.find() ? Double.parseDouble(found.group(1).replace(',', '.')) : Double.NaN;
@@ -64,8 +67,8 @@ public final class News2Codes {
 
   /// Returns the unit of the first amount of oxygen in a text. An explicit `l` or `%` decides it,
   /// and an amount of at most 1 for a nasal cannula is in litres. Otherwise the column's unit
-  /// applies, except that a number above 1 next to other text could be a flow, so its unit is
-  /// unknown unless the column holds flows.
+  /// applies, with one exception: in a column that doesn't hold flows, a number above 1 next to
+  /// other text, as in `mask 5`, could still be a flow, so its unit is unknown.
   static OxygenUnit unitOf(String text, OxygenUnit ofColumn) {
     Matcher found = AMOUNT.matcher(text.toLowerCase(Locale.ROOT));
     if (!found.find()) {

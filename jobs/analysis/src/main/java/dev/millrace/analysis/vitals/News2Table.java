@@ -182,7 +182,9 @@ final class News2Table {
             !roundParameters.contains(parameter)
                 && Math.abs(roundMicros - valueMicros.getOrDefault(parameter, roundMicros))
                     > ROUND_MICROS);
-    // Avoid scoring a monitor's few signs over and over together with one old value.
+    // A small round is written only if it has a parameter that the previous round lacked.
+    // Otherwise, a monitor's few vital signs would be scored over and over together with one old
+    // value.
     boolean written =
         values.size() >= MIN_PARAMETERS_TO_WRITE
             && (roundParameters.size() >= MIN_PARAMETERS_TO_WRITE
@@ -210,8 +212,10 @@ final class News2Table {
     roundParameters.clear();
   }
 
-  /// Records parameters that score three points. In a nurse's round, they count immediately. A
-  /// monitor's values must persist for a time, which [Threshold] defines.
+  /// Records the first value of each parameter that scores three points (a "red score"), for a
+  /// round that a nurse entered. Such values count immediately, whereas a monitor's values must
+  /// persist for the time that [Threshold] defines. If the round isn't written, only consciousness
+  /// is checked.
   private void noteRed(Map<Parameter, Integer> points, boolean round) {
     values.forEach((parameter, value) -> {
       if (points.getOrDefault(parameter, 0) == RED_POINTS

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /// its extremes and observed time. An episode is a run of values beyond a limit. Not thread-safe.
 ///
 /// Each value is assumed to last until the next one or, before a gap, for one usual interval. A
-/// value is therefore held until its duration is known. Values with the same time share that
+/// value therefore stays pending until its duration is known. Values with the same time share that
 /// duration.
 final class SignLimitTracker {
   /// A value that is further than this from the next one is a spot check, which says nothing about

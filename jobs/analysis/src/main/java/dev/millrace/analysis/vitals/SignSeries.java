@@ -16,13 +16,14 @@ import org.jspecify.annotations.Nullable;
 /// Analyses the time series of one vital sign of one person: its gaps, per-window statistics,
 /// episodes (periods outside the normal range), trend and chart. Not thread-safe.
 ///
-/// The first 256 cells determine whether the sign is sparse, meaning that it is measured less often
-/// than the table has rows. An empty cell counts as a missing value only if the sign is not sparse
-/// and the surrounding cells are more than one and a half intervals apart.
+/// The first 256 cells determine whether the vital sign is sparse, meaning that it is measured less
+/// often than the table has rows. An empty cell counts as a missing value only if the vital sign is
+/// not sparse and the surrounding cells are more than one and a half intervals apart.
 ///
 /// The usual interval between measurements is the median of the last five intervals. A cell that
-/// arrives later than that is buffered until the next five are known, because it may be the start
-/// of a slower measurement schedule.
+/// arrives more than one and a half intervals after the previous one is *late*. It is buffered
+/// until the next five cells are known, because it may be the start of a slower measurement
+/// schedule.
 final class SignSeries {
   private static final int NEARBY_STEPS = 5;
 
@@ -175,7 +176,8 @@ final class SignSeries {
 
   /// Adds a range of values in bulk. The range must have been approved by [#endOfSteady].
   void addAll(ColumnSlice slice) throws IOException {
-    // Further equal steps change nothing.
+    // Only the last `NEARBY_STEPS` steps are remembered, so adding more equal steps would change
+    // nothing.
     for (int i = 0; i < Math.min(slice.count, NEARBY_STEPS); i++) {
       dataGaps.step(slice.micros(i - 1), slice.micros(i));
       addStep(slice.stepMicros);
@@ -300,7 +302,7 @@ final class SignSeries {
   }
 
   /// Adds a value to the chart. Chart times can't go backwards, so after the clock is set back,
-  /// values with repeated times are drawn at the time of the step.
+  /// values are drawn at the latest time so far until the clock catches up.
   private void draw(long micros, double value) throws IOException {
     if (chart != null) {
       drawnMicros = Math.max(drawnMicros, micros);
@@ -368,9 +370,10 @@ final class SignSeries {
 
   /// Ends the series and returns its statistics.
   ///
+  /// @param moments the number of the person's last moment, counted as in `add`
   /// @param lastMicros the time of the person's last row
-  /// @param detailed whether to include full lists, which the report has space for only for its
-  ///   first signs
+  /// @param detailed whether to include full lists. The report has space for them only for its
+  ///   first vital signs
   Report.Sign finish(long moments, long lastMicros, boolean detailed) throws IOException {
     processBuffered(0);
     zerosInGap += newZeros;
@@ -378,7 +381,8 @@ final class SignSeries {
       countEmpty(moments - lastMoment, skipped);
     }
     if (lastValueMicros != NONE) {
-      // A sign whose rows simply stop is reported as a lapse, but is not counted as a gap.
+      // If a vital sign's values stop before the person's last row, `dataGaps` reports that period,
+      // but it is not counted in `gaps` here.
       dataGaps.gap(lastValueMicros + intervalMicros, lastMicros, intervalMicros, false);
       dataGaps.lastValue(lastValueMicros, lastValue, Long.MAX_VALUE);
     }

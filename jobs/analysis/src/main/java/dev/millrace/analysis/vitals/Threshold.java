@@ -24,9 +24,10 @@ record Threshold(double level, double seconds, Severity severity) {
   private static final Set<Column.Parameter> DEPEND_ON_AGE =
       Set.of(Column.Parameter.PULSE, Column.Parameter.RESPIRATION, Column.Parameter.SYSTOLIC);
 
-  /// Returns the thresholds on one side of a vital sign, in the sign's unit. If the template has
-  /// wider limits than the standard one, as for a child or for chronic lung disease, the thresholds
-  /// are moved out to those limits.
+  /// Returns the thresholds on one side of a vital sign, in the vital sign's unit. If the template
+  /// has wider limits than the standard template, as for a child or for chronic lung disease, the
+  /// thresholds are moved out to those limits. For example, with a lower SpO2 limit of 88%, the
+  /// threshold at 92% moves to 88%. On NEWS2's SpO2 scale 2, no threshold is above 84%.
   ///
   /// @param side -1 for the lower limit, and 1 for the upper
   static List<Threshold> of(Column column, int side, SignTables tables) {

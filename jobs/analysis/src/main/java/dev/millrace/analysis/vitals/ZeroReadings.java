@@ -20,13 +20,13 @@ final class ZeroReadings {
   private static final long MINUTE = 60 * SECOND;
   private static final long NONE = Long.MIN_VALUE;
 
-  /// The longest period of zeros that may be attributed to a loose sensor: `LOOSE` in general, and
-  /// `MAX_LOOSE_PROBE_MICROS` for an oximeter's probe.
+  /// The longest period of zeros that may be attributed to a loose sensor. `MAX_LOOSE_PROBE_MICROS`
+  /// applies instead to an oximeter's probe.
   private static final long MAX_LOOSE_MICROS = 210 * SECOND;
 
   private static final long MAX_LOOSE_PROBE_MICROS = 330 * SECOND;
 
-  /// The time constant of the exponential moving average that gives each vital sign's usual value.
+  /// The time constant of the exponential moving average that gives each vital sign's baseline.
   private static final double USUAL_MICROS = 10.0 * MINUTE;
 
   private final SignTables tables;
@@ -110,7 +110,8 @@ final class ZeroReadings {
           : column.isBeyondLimits(value);
     }
 
-    /// Whether the last value is low and well under the usual one, or is critical by itself.
+    /// Whether the last value is low and well under the baseline, or would reach a `Threshold` if
+    /// it lasted for a minute. Respiration never counts.
     boolean isFailing() {
       boolean fallen =
           switch (parameter) {

@@ -111,7 +111,8 @@ final class EachInputs {
 
   private void add(String label, ObjectRef input) {
     ObjectRef other = byLabel.put(label, input);
-    // A repeated job lists a companion once for each input that used it.
+    // A job that is run again lists a shared companion once for each input that used it, so with
+    // companions, the same version may appear twice under one label.
     if (other != null && (companions.isEmpty() || !other.equals(input))) {
       throw writtenTwice(EachNames.output(validated.program(), label));
     }

@@ -126,8 +126,8 @@ public final class EachPlanner {
     return validated.with(new InputParts(List.of(new InputParts.Exact(refs, labels))));
   }
 
-  /// Rejects a prefix that matches no files as a probable typo, unless the outputs of its last
-  /// files are being pruned.
+  /// Rejects a prefix that matches no files as a probable typo, unless stored outputs show that it
+  /// used to match some.
   private static void requirePrefixes(ValidatedRequest validated, List<OutputSet> pruned) {
     for (InputParts.Part part : validated.inputs().parts()) {
       if (part instanceof InputParts.Prefixed(PrefixInput prefix, _, List<ObjectRef> refs)

@@ -196,7 +196,8 @@ public final class OfferedPrograms implements AutoCloseable {
         .toList();
   }
 
-  /// The sandbox levels of the live workers. The result is empty if a job has to wait for a worker.
+  /// Returns the sandbox levels of the live workers, running self-tests if necessary. The result is
+  /// empty if a job has to wait for a worker.
   ///
   /// @param sufficient whether a level makes it unnecessary to wait for further self-tests
   /// @throws MillraceException SANDBOX_INCOMPLETE if no worker's sandbox can be used

@@ -50,7 +50,8 @@ public record ReuseCheck(Catalog catalog) {
   }
 
   private boolean isComplete(Job job) {
-    // Without a recorded sandbox, a worker of release 0.5 or earlier may have run the job.
+    // Without a recorded sandbox, a worker of release 0.5 or earlier may have run the job. Its
+    // result is reused only if the command can't have started a background process.
     if (job.spec().options().sandbox().isEmpty()
         && job.spec().program() instanceof Program.Executable command) {
       return BackgroundProcesses.ruledOut(command);
@@ -58,9 +59,9 @@ public record ReuseCheck(Catalog catalog) {
     if (job.state() == JobState.SUCCEEDED) {
       return job.provenance().filter(from -> from.notes().contains(NOT_REUSABLE)).isEmpty();
     }
-    // A failed job with --each has stored its finished outputs. It has no notes, but it keeps its
-    // tasks
-    // until it is cancelled.
+    // A failed job with --each has already stored the outputs that it finished. Such a job has no
+    // notes to check, but its task results stay in the catalog until it is cancelled, so check
+    // those.
     List<TaskResult> tasks = CatalogQuery.GetTasks.all(catalog::query, job.id()).toList();
     return !tasks.isEmpty() && notReusableNote(tasks.stream()).isEmpty();
   }

@@ -50,7 +50,8 @@ record StepAdmission(Catalog catalog, OfferedPrograms programs, boolean inCluste
 
   private static final int SAMPLED_FILES = 100;
 
-  /// A smaller file isn't worth waiting for one of the nodes that hold it.
+  /// A step is only scheduled near a file of at least this size. For a smaller file, it isn't worth
+  /// waiting for one of the nodes that hold it.
   private static final long MIN_PLACED_BYTES = ByteUnits.MIB;
 
   private static final long MIN_MEMORY_BYTES = ByteUnits.GIB;
@@ -94,7 +95,8 @@ record StepAdmission(Catalog catalog, OfferedPrograms programs, boolean inCluste
   }
 
   private static void validate(JobRequest request, Step step) {
-    // Every stored step has an overwrite policy, so this also rejects attempts to repeat a job.
+    // This method's caller adds an overwrite policy to every step that it accepts. A request that
+    // repeats an earlier step's job therefore has one too, and is rejected here.
     if (request.options().overwrite().isPresent()) {
       throw MillraceException.invalid(
           "step: it changes its folders in place, so it can't be repeated or given an overwrite policy: resume its workflow instead");

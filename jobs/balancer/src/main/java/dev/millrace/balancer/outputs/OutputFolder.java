@@ -49,7 +49,8 @@ public record OutputFolder(
   /// The number of concurrent lookups. In a cluster, each lookup waits for the masters.
   public static final int LOOKUPS_AT_ONCE = 32;
 
-  /// Up to this many outputs are listed individually, because the whole folder may be far larger.
+  /// Up to this many requested outputs are listed one prefix at a time, because the whole folder
+  /// may be far larger. For more outputs, the whole folder is listed.
   private static final int FEW_OUTPUTS = 64;
 
   /// The result of listing the folder.
@@ -192,8 +193,9 @@ public record OutputFolder(
         });
   }
 
-  /// Whether a job is an `--each` job of the same owner. Its output folder isn't compared, because
-  /// a version keeps its writer when it is moved.
+  /// Whether a job is an `--each` job of the same owner. The job's output folder isn't compared
+  /// with this one, because the files may have been moved here, and a moved version still records
+  /// the job that wrote it.
   private boolean isOwn(JobSpec spec) {
     return spec.program().settings().each()
         && spec.owner().map(JobOwner::id).equals(owner.map(JobOwner::id));

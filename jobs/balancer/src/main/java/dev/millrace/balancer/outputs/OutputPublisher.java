@@ -143,9 +143,9 @@ public final class OutputPublisher {
     }
   }
 
-  /// Deletes outputs. A file that someone has replaced in the meantime stays.
+  /// Deletes outputs. A file that someone has replaced in the meantime is kept.
   ///
-  /// @throws MillraceException UNSUPPORTED until an upgrade is finished
+  /// @throws MillraceException UNSUPPORTED while an upgrade from release 0.2 is unfinished
   public void remove(BucketName bucket, List<ObjectRef> files) {
     files.stream()
         .gather(Gatherers.windowFixed(OutputRemoval.PER_COMMAND))
@@ -239,7 +239,9 @@ public final class OutputPublisher {
       store(bucket, change);
       return Optional.empty();
     }
-    // A job that may replace any file tries the stricter mode first, to find out whether to warn.
+    // Even if the job may replace any file, first try to replace only unchanged files. If that
+    // fails, someone saved a file while the job was running, so store the output anyway and return
+    // a warning.
     boolean enforced = policy.get().enforced();
     try {
       catalog.execute(

@@ -59,7 +59,9 @@ public final class LearnedCosts {
     }
   }
 
-  /// @param startNanos 0 or more
+  /// The fitted cost of a program.
+  ///
+  /// @param startNanos the startup time of a piece, which is never negative
   private record Cost(double startNanos, double nanosPerByte) {}
 
   /// Learns from a finished piece.

@@ -38,8 +38,9 @@ public final class PieceCutter {
   /// The maximum number of non-empty inputs in one piece. This bounds the size of a piece's state.
   public static final int PACKED_INPUTS = 1000;
 
-  /// A started piece is ignored if its task number is more than this far beyond the last finished
-  /// task. Workers report these pieces, and every skipped task number costs memory.
+  /// A limit for pieces that workers report as already started. Such a piece is ignored if its task
+  /// number is more than this far beyond the last finished task, because every skipped task number
+  /// costs memory.
   static final int MAX_TASKS_AHEAD = 1 << 16;
 
   private static final int PIECES_PER_SLOT = 4;

@@ -32,9 +32,9 @@ import java.util.stream.Collectors;
 /// a balancer that takes over can continue the history.
 ///
 /// The log keeps the first [#USUAL_ATTEMPTS] attempts. After that it keeps only
-/// [unusual][TaskAttempt#unusual] ones, up to [#MAX_ATTEMPTS] in all. The totals count every
-/// attempt. An attempt can also be *announced*, which means that it is saved before it is sent to
-/// its worker.
+/// [unusual][TaskAttempt#unusual] ones (repeats, and those that ended without a result), up to
+/// [#MAX_ATTEMPTS] in all. The totals count every attempt. An attempt can also be *announced*,
+/// which means that it is saved before it is sent to its worker.
 ///
 /// Not thread-safe. Times are nanoseconds of one monotonic clock.
 public final class AttemptLog {
@@ -42,8 +42,8 @@ public final class AttemptLog {
   static final int MAX_ATTEMPTS = 4000;
   static final int DETAIL_CHARS = 200;
 
-  /// Each balancer may [announce][#requestImmediateSave] this many of its first attempts, however
-  /// brief they are.
+  /// Each balancer may announce this many of its first attempts (see `requestImmediateSave`),
+  /// however brief they are.
   private static final int FIRST_ATTEMPTS = 256;
 
   /// How long a change waits to be saved along with another command, before it gets its own.

@@ -14,7 +14,8 @@ import java.util.Set;
 /// it alone later. A job ends immediately if too many of its tasks are set aside, or if a task runs
 /// out of tries for any other reason.
 ///
-/// @param clustered whether other workers may exist, and outputs can be lost
+/// @param clustered whether the job runs in a cluster, where a task can move to another worker and
+///   outputs can be lost
 /// @param deaths how many workers may die while running a task before the task is set aside
 /// @param once whether to skip the retry when a task's program fails
 public record FailureRule(boolean clustered, int deaths, boolean once) {
@@ -31,8 +32,8 @@ public record FailureRule(boolean clustered, int deaths, boolean once) {
   /// The maximum number of tries for a task whose attempts keep getting lost.
   static final int MAX_LOST_TRIES = 5;
 
-  /// The equivalent of `TRIES` in a cluster. The pauses between these tries add up to more than the
-  /// time after which a silent node is declared lost.
+  /// The equivalent of `MAX_LOST_TRIES` in a cluster. The pauses between these tries add up to more
+  /// than the time after which a silent node is declared lost.
   static final int MAX_LOST_TRIES_IN_CLUSTER = 12;
 
   /// The maximum number of tries for a task whose program fails or hits a limit.

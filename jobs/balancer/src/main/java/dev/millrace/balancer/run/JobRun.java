@@ -153,7 +153,7 @@ public final class JobRun {
     return phase instanceof Phase.Publishing;
   }
 
-  /// Whether a later stage waits for lost outputs of the present one.
+  /// Whether the job has returned to an earlier stage to recompute its lost outputs.
   public boolean wentBack() {
     return stage.stage() < stages.size() - 1;
   }

@@ -28,7 +28,8 @@ public final class JobViews {
   /// exact as a double for JSON clients.
   static final long ENDED_REVISION = (1L << 53) - 1;
 
-  /// The attempt number reported for a job's tasks after the node has crashed for the second time.
+  /// The attempt number in the failure that `suspect` builds, which is recorded after the node has
+  /// crashed for the second time.
   private static final int SUSPECT_ATTEMPT = 2;
 
   private JobViews() {}

@@ -33,6 +33,8 @@ public final class MissingAttempts {
   private final Map<AttemptId, CrashedAttempt> missing = new LinkedHashMap<>();
   private long blamedNanos;
 
+  /// Notes which earlier attempts may turn out to be missing.
+  ///
   /// @param earlier the job's history as saved in the catalog
   public MissingAttempts(JobHistory earlier) {
     earlier.attempts().stream()
@@ -59,8 +61,9 @@ public final class MissingAttempts {
     return attempt.task().stage() == stage.stage() && stage.waits(piece(attempt));
   }
 
-  /// Counts a worker crash against each task of the current stage whose attempt is missing. Call
-  /// this before any task is adopted or started.
+  /// Counts a worker crash against each task of the current stage whose attempt is missing. A
+  /// `TRIAL` attempt was itself started because a worker had died, so that earlier crash is counted
+  /// too. Call this before any task is adopted or started.
   public void countCrashes(JobRun run, List<InheritedAttempts.Item> held, long now) {
     StageRun stage = run.stage();
     for (TaskAttempt attempt : unresolved) {

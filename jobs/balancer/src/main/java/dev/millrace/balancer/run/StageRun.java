@@ -89,6 +89,8 @@ public final class StageRun {
   private long finishedBytes;
   private long bytesInOrder;
 
+  /// Creates a stage, some of whose tasks may already be finished.
+  ///
   /// @param rest the pieces that still have to run
   /// @param done the results of the finished tasks. Together with `rest`, they make up the whole
   ///   stage
@@ -358,6 +360,8 @@ public final class StageRun {
         .max(Comparator.comparingLong(Stall::nanos));
   }
 
+  /// A running task that has stopped reading its input.
+  ///
   /// @param nanos the time since the task last read anything
   record Stall(int task, long nanos) {}
 
@@ -409,8 +413,8 @@ public final class StageRun {
         .orElse(USUAL_PIECE_NANOS);
   }
 
-  /// The median time of the tasks that finished last, once it is [#measured]. Smaller tasks count
-  /// as if they had been as large as this piece.
+  /// Returns the median duration of the most recently finished tasks. The durations of tasks
+  /// smaller than `piece` are first scaled up to its size. Call this only if [#measured] is true.
   public long medianNanos(Piece piece) {
     return paces.stream()
         .mapToLong(pace -> Math.max(pace.nanos(), pace.nanosFor(piece.lengthBytes())))

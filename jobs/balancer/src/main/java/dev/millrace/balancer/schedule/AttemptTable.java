@@ -60,8 +60,9 @@ final class AttemptTable {
     return refusedReports;
   }
 
-  /// Starts an attempt. A task that can crash its worker can also crash this balancer, so its order
-  /// is held back until the attempt is saved in the catalog, where the next balancer would find it.
+  /// Starts an attempt. If the task is able to crash its worker, it may crash this balancer
+  /// (scheduler) too. Its order is therefore held back until the attempt is saved in the catalog,
+  /// so that the next balancer knows that the task was running.
   void start(TaskPlacement.Choice choice, long now) {
     LiveAttempt attempt = add(new AttemptId(epoch, ++lastNumber), choice, now);
     LiveJob job = choice.live();
@@ -156,8 +157,9 @@ final class AttemptTable {
       NodeId from, TaskReport report, BiConsumer<LiveJob, TaskResult> onResultAccepted, long now) {
     LiveAttempt attempt = attempts.get(report.attempt());
     if (attempt == null || !attempt.worker.node().equals(from)) {
-      // The attempt isn't discarded, because the report may repeat a recorded result. A worker may
-      // also legitimately report an earlier balancer's attempt after listing it.
+      // The attempt is unknown here, but the worker isn't told to discard it, because the report
+      // may repeat a result that is already recorded. Reports of an earlier balancer's attempts are
+      // legitimate, so they don't count as refused.
       refusedReports += report.attempt().epoch() < epoch ? 0 : 1;
       return Optional.empty();
     }
@@ -220,7 +222,7 @@ final class AttemptTable {
   }
 
   /// Discards a result that must be checked by a second computation, keeping only its digest. If
-  /// another attempt is still running, it serves as the check.
+  /// another attempt of the task is still running, that attempt serves as the check.
   private void awaitCheck(LiveAttempt attempt, long now) {
     directives.accept(new WorkerDirective.Discard(attempt.worker.node(), attempt.id));
     detach(attempt, Outcome.COMPARED, "", now);
@@ -316,7 +318,8 @@ final class AttemptTable {
     return attempts.values().stream().filter(attempt -> attempt.worker.equals(worker)).toList();
   }
 
-  /// Asks the attempts of a job to stop. The job does not wait for those of suspect workers.
+  /// Asks the attempts of a job to stop. Attempts on unresponsive (suspect) workers are discarded
+  /// at once, so that the job doesn't wait for them.
   void cancel(LiveJob job, long now) {
     for (LiveAttempt attempt : job.allAttempts()) {
       if (attempt.worker.suspect || !attempt.sent()) {

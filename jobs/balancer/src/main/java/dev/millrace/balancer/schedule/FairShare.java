@@ -8,9 +8,9 @@ import java.util.SequencedCollection;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
-/// Decides which job may start the next task on a worker. Each job's score is its number of running
-/// tasks on all workers, plus one, multiplied by a weight: 1 for high priority, 4 for normal and 16
-/// for low. The lowest score wins, and the oldest job wins a tie.
+/// Decides which job may start the next task on a worker. Each job's score is (its number of
+/// running tasks on all workers + 1) × a weight: 1 for high priority, 4 for normal and 16 for low.
+/// The lowest score wins, and the oldest job wins a tie.
 ///
 /// For example, a normal job with one running task scores 8. A high-priority job with six running
 /// tasks scores 7, so it gets the next free slot. After that both score 8, and the older one wins.
@@ -19,13 +19,14 @@ import java.util.function.Function;
 /// turns. Any job may use a free slot, but the extra places are restricted:
 ///
 /// - The last places, as many as there are slots, are reserved for small jobs that started
-///   recently, so that these never wait for another job's task to finish.
-/// - The rest are also open to high-priority jobs and to jobs with nothing running, so that these
-///   aren't held up by long tasks that can't be split.
+///   recently, so that such jobs never wait for another job's task to finish.
 ///
-/// As a result, no job has more tasks than the worker has slots, or can use all of its memory. The
-/// exception is a cluster job whose tasks take less time than their messages. It may fill all
-/// places, so that the slots don't wait for the network.
+/// - The other extra places are also open to high-priority jobs and to jobs with nothing running,
+///   so that they aren't held up by long tasks that can't be split.
+///
+/// As a result, no job has more tasks than the worker has slots, or can use all of the worker's
+/// memory. The exception is a cluster job whose tasks take less time than the messages that start
+/// and report them. It may fill all places, so that the slots don't wait for the network.
 ///
 /// @param allSlots the total number of slots on all workers
 record FairShare(WorkerLoad worker, int allSlots, long now) {

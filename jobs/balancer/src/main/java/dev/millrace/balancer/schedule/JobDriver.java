@@ -445,7 +445,8 @@ final class JobDriver implements Runnable {
     }
   }
 
-  /// Returns a description of the first overwrite conflict, if there was one.
+  /// Stores the outputs of a failed job's finished tasks. Returns a description of the first
+  /// overwrite conflict, if there was one.
   private Optional<String> storeFinishedOutputs(List<TaskResult> finished) {
     Set<String> labels =
         finished.stream()
@@ -460,7 +461,7 @@ final class JobDriver implements Runnable {
 
   /// Returns a note for the failure message that lists the inputs which shared a failed task, such
   /// as an empty file and the file after it. The failure itself mentions only the input that caused
-  /// it, but none of these inputs gets a new output.
+  /// it, although none of the task's inputs gets a new output.
   private String sharedTaskNote(List<TaskFailure> failures, List<TaskResult> finished) {
     Set<Integer> succeeded = finished.stream().map(TaskResult::task).collect(Collectors.toSet());
     InputLayout groups = live.layout.groups();

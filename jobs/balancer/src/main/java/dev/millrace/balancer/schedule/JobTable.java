@@ -475,9 +475,9 @@ final class JobTable {
         InputPackingLimit.inputsPerPiece(job));
   }
 
-  /// Returns the piece sizes for a program. An instruction's startup cost is negligible and mostly
-  /// noise, so it is ignored. This keeps results whose bytes depend on the cuts identical between
-  /// runs.
+  /// Returns the piece sizes for a program. An instruction's measured startup cost is negligible
+  /// and mostly noise, so it is ignored. Otherwise the noise would move the piece boundaries, and a
+  /// result that depends on them would differ between runs.
   PieceSizes sizes(OwnedProgram program) {
     PieceSizes sizes = costs.sizes(program.costName());
     return switch (program.program()) {

@@ -28,7 +28,7 @@ final class LiveAttempt {
   /// When the attempt's order was sent, or when it was created if it hasn't been sent yet.
   long startedNanos;
 
-  /// The number of this try among the task's tries.
+  /// The try number that the task was on when this attempt was created.
   final int tryNumber;
 
   /// Whether workers have already died while running this task, and one more death will make the

@@ -64,7 +64,7 @@ public final class LiveJobs implements AutoCloseable {
   private static final long MAX_QUIET_TICK_NANOS = 1_000_000_000L;
   private static final int REVISIONS_PER_MILLI_SHIFT = 10;
 
-  /// A revision in a cluster is the epoch, followed by a counter of this many bits.
+  /// In a cluster, a job's progress revision is the epoch, followed by a counter of this many bits.
   static final int REVISION_COUNTER_BITS = 29;
 
   private final Catalog catalog;
@@ -393,7 +393,7 @@ public final class LiveJobs implements AutoCloseable {
         long left = atMost.toNanos();
         while (run.revision() <= revision && !run.ended() && left > 0) {
           if (epoch > 0) {
-            requireOpen(jobs); // ask the next balancer instead
+            requireOpen(jobs); // the client must ask the next balancer
           }
           left = awaitChange(live.get(), left);
         }
@@ -414,7 +414,7 @@ public final class LiveJobs implements AutoCloseable {
           left = awaitChange(found.get(), left);
         }
         if (epoch > 0 && !found.get().run.ended()) {
-          requireOpen(jobs); // the next balancer has to be told
+          requireOpen(jobs); // the client must cancel at the next balancer
         }
       }
       return jobs.progress(id, clock.nanoTime());

@@ -53,6 +53,8 @@ final class Locality {
     return volumeRanges.values().stream().map(Stretch::volume).collect(Collectors.toSet());
   }
 
+  /// Records an extent at `offset` of the input, merging it into the previous range if that is
+  /// adjacent and in the same volume.
   private void add(long offset, Extent extent) {
     if (!extent.chunk().inline()) {
       VolumeId volume = extent.chunk().volume();
@@ -98,8 +100,8 @@ final class Locality {
     return Set.copyOf(heldBytes.keySet());
   }
 
-  /// Adds the bytes that each member of a stripe holds. Each data shard is one contiguous range of
-  /// a chunk's frames.
+  /// Adds the bytes of a piece that each node of an erasure-coded volume holds. Each data shard is
+  /// one contiguous range of its chunk, and parity shards don't count.
   private void addShards(
       Stretch stretch, StoragePolicy.Erasure policy, Piece piece, Map<NodeId, Long> heldBytes) {
     List<NodeId> members = locations.members(stretch.volume());

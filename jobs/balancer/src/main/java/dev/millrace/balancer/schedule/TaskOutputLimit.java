@@ -6,8 +6,8 @@ import dev.millrace.model.TaskLimits;
 
 /// Limits how much one task of a built-in or plug-in instruction may write, so that a small input
 /// can't fill the disks. Shell commands aren't limited here, because their sandbox enforces the
-/// limit, and a command that hits it is retried with a higher one. An instruction writes the same
-/// output every time.
+/// limit, and a command that hits it is retried with a higher one. Such a retry isn't used for an
+/// instruction, which writes the same output every time.
 final class TaskOutputLimit {
   /// Unless the user set an output limit, a task may write the default limit or this multiple of
   /// its input, whichever is more. Well-compressed text can expand fiftyfold.

@@ -129,9 +129,10 @@ final class TaskPlacement {
     return others.isEmpty() ? workers : others;
   }
 
-  /// Returns the workers on which it is acceptable to run a task that may crash them. If one more
+  /// Returns the workers that may run a task that is suspected of crashing workers. If one more
   /// crash would make the job give up on the task, its attempt never shares a worker with another
-  /// such attempt, and avoids the balancer's node if possible.
+  /// such attempt, and avoids the balancer's node if possible. If no crash is left to spare, no
+  /// worker is returned.
   private List<WorkerLoad> workersForRiskyTask(
       Piece piece, List<WorkerLoad> workers, WorkerPool pool) {
     int deathsLeft = live.deathsLeft(piece.task());

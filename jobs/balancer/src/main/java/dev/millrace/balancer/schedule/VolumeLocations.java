@@ -38,8 +38,8 @@ final class VolumeLocations {
             .collect(Collectors.toSet());
   }
 
-  /// Returns this map updated with freshly read rows. Only those rows can count as lost, because a
-  /// volume may have come back since an older row was read.
+  /// Returns this map updated with volumes that were just read from the catalog. Only those can
+  /// count as lost, because a volume that was read earlier may have come back since.
   VolumeLocations with(Collection<Volume> read) {
     return new VolumeLocations(rows, read);
   }

@@ -27,9 +27,10 @@ import org.slf4j.LoggerFactory;
 /// Keeps the balancer's copy of the volume map (which nodes store each volume) up to date while
 /// jobs are running. Thread-safe.
 ///
-/// About once per second it reads the pages containing the volumes that jobs depend on, the new
-/// volumes, and one more page in rotation. A lost output is therefore noticed promptly, however
-/// large the map is. The other rows only guide task placement, and may be stale.
+/// The catalog lists volumes in pages. About once per second, this class reads the pages containing
+/// the volumes that jobs depend on, the new volumes, and one more page in rotation. A lost output
+/// is therefore noticed promptly, however large the map is. The other volumes only guide task
+/// placement, and may be stale.
 final class VolumeMapRefresher {
   private static final Logger LOG = LoggerFactory.getLogger(VolumeMapRefresher.class);
   private static final long REFRESH_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);

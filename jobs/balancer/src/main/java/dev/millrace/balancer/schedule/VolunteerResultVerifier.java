@@ -42,7 +42,9 @@ final class VolunteerResultVerifier {
     this.trust = trust;
   }
 
-  /// Whether a worker may get a task.
+  /// Whether a worker may get a task. The cluster's own workers always may. A volunteer gets only
+  /// first-stage pieces that aren't withheld, and may check another volunteer's vote only if it is
+  /// trusted itself.
   boolean admits(TaskId task, WorkerOffer worker) {
     if (worker.volunteer().isEmpty()) {
       return true;

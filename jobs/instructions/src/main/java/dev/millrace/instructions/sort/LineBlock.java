@@ -24,7 +24,7 @@ final class LineBlock {
   private final Iterator<Segment> segments;
   private Optional<Segment> segment = Optional.empty();
   private long position;
-  private int indexedBytes; // the end of the lines that have entries
+  private int indexedBytes; // the index after the last line that has an entry
   private int filled;
 
   /// @param memory an array of at least [SortLimits#leastBlockBytes]

@@ -112,7 +112,11 @@ final class LineOrder {
 
   /// Returns the first position at or after `position` at which two lines differ, or [#END]. The
   /// lines must agree in all earlier words. This takes time proportional to the length of the
-  /// lines, whereas comparing word by word would take that long for each word.
+  /// lines. Comparing them one word at a time would be slower, because computing a single word can
+  /// require scanning the whole line.
+  ///
+  /// @param one the start of the first line in `bytes`
+  /// @param other the start of the second line
   int difference(byte[] bytes, int one, int other, int position) {
     int index = position & INDEX_MASK;
     for (int key = position >>> INDEX_BITS; key < keys.length; key++) {

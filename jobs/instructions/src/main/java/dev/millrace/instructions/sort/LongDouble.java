@@ -33,6 +33,8 @@ final class LongDouble {
 
   private static final int PRECISION = 64;
   private static final int BIAS = 16_383;
+
+  /// The binary exponent of the smallest subnormal number.
   private static final int MIN_EXPONENT = 1 - BIAS - (PRECISION - 1);
   private static final int INFINITY = 0x7fff;
   private static final int FRACTION_BITS = 63;
@@ -224,14 +226,14 @@ final class LongDouble {
     }
   }
 
-  /// Rounds the non-zero fraction `over / under` to the nearest representable number, and returns
-  /// its rank.
+  /// Rounds the non-zero fraction `numerator / denominator` to the nearest representable number,
+  /// and returns its rank.
   private static Place rounded(boolean minus, BigInteger numerator, BigInteger denominator) {
     int shift = PRECISION + 2 - (numerator.bitLength() - denominator.bitLength());
     BigInteger[] divided =
         (shift >= 0 ? numerator.shiftLeft(shift) : numerator)
             .divideAndRemainder(shift >= 0 ? denominator : denominator.shiftLeft(-shift));
-    // One more bit shows whether there is a remainder.
+    // Append a sticky bit, which is set if the division left a remainder.
     BigInteger exact = divided[0].shiftLeft(1);
     exact = divided[1].signum() == 0 ? exact : exact.setBit(0);
     int drop = exact.bitLength() - PRECISION;

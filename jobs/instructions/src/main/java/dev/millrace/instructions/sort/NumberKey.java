@@ -11,8 +11,8 @@ package dev.millrace.instructions.sort;
 ///
 /// The number is encoded as 64-bit words that compare in numeric order. The first word begins with
 /// a 1 bit and the number of digits before the point (7 bits, or 127 and then 24 bits). Each digit
-/// then takes four bits, which hold its value plus 1. After the last non-zero digit, all bits are
-/// 0. The words of a negative number are complemented. For example, in hexadecimal:
+/// then takes four bits, which hold its value plus 1. All bits after the last non-zero digit are
+/// zero. The words of a negative number are complemented. For example, in hexadecimal:
 ///
 /// ```
 /// 0        80 00000000000000

@@ -55,6 +55,9 @@ final class RunWriter implements LineSink {
     lines++;
   }
 
+  /// Records a sample of the line's key. After the first sample, only enough words are kept to
+  /// distinguish the key from the previous one sampled, and a key that can't be distinguished is
+  /// skipped.
   private void sample(byte[] bytes, int start) {
     nextSample = textBytes + sampleBytes;
     LinePrefix line = order.prefix(bytes, start, SortedPart.MAX_WORDS);

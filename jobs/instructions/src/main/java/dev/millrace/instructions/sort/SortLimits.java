@@ -21,9 +21,9 @@ record SortLimits(
     long mostRangeBytes,
     long sampleBytes) {
   /// The limits that a node uses. The maximum line length is the same as for other instructions,
-  /// and a read covers two frames. Ranges are small enough to give each slot several tasks, and
-  /// large enough that finding their boundaries in every run takes little time. With these limits,
-  /// at least 128 runs of typical lines are merged at once.
+  /// and a read covers two frames of stored data. Ranges are small enough to give each slot several
+  /// tasks, and large enough that finding their boundaries in every run takes little time. With
+  /// these limits, at least 128 runs of typical lines are merged at once.
   static final SortLimits USUAL =
       new SortLimits(
           (int) (8 * ByteUnits.MIB),

@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.function.IntConsumer;
 import java.util.function.IntUnaryOperator;
 
-/// A Landlock ruleset that forbids everything its ABI version knows about, except what is allowed
-/// explicitly. See landlock(7) and `linux/landlock.h`.
+/// A Landlock ruleset that denies every kind of access that its ABI version can control, unless a
+/// rule explicitly allows it. See landlock(7) and `linux/landlock.h`.
 final class Landlock implements AutoCloseable {
   private static final int CREATE_RULESET = 444;
   private static final int ADD_RULE = 445;
@@ -112,7 +112,7 @@ final class Landlock implements AutoCloseable {
     }
   }
 
-  /// Restricts the calling thread, and every process that it starts, for good.
+  /// Permanently restricts the calling thread, and every process that it starts.
   void restrictThread() throws IOException {
     Native.check("landlock_restrict_self", Native.call("syscall", RESTRICT_SELF, ruleset));
   }

@@ -126,9 +126,10 @@ public final class LauncherMain {
     int reaped;
     while ((reaped = Native.call("waitpid", ANY_CHILD, 0, WALL | WNOHANG)) >= 0) {
       if (reaped == 0) {
-        // A child keeps its id until it is reaped, so no signal can hit an unrelated process. Its
-        // own children are adopted, and killed in the next round. Forking can't outrun a signal to
-        // a whole group.
+        // A child keeps its process ID until it is reaped, so no signal can hit an unrelated
+        // process. The launcher adopts the children of a killed process, and kills them in the next
+        // round. Signalling the whole process group stops a program from escaping by forking
+        // quickly.
         for (long child : ProcessTree.children(ProcessHandle.current().pid())) {
           int group = Native.call("getpgid", child);
           Native.call("kill", group > 1 ? -group : child, SIGKILL);

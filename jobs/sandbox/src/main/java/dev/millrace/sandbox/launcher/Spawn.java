@@ -17,13 +17,14 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
-/// Starts one process from a thread that first gives up its privileges, and then ends.
+/// Starts one process from a short-lived thread that first gives up its privileges.
 ///
 /// Credentials, Landlock and seccomp all belong to a thread and pass to its children. While the
-/// thread lives, it shares a Landlock domain with its child and memory with the unrestricted
-/// threads. So [#start] returns only when the kernel has removed the thread, and the child must be
-/// a trusted program that waits until then. `ProcessBuilder` can't be used, because it would create
-/// its long-lived reaper thread inside the domain.
+/// thread lives, it shares a Landlock domain with its child and memory with the launcher's
+/// unrestricted threads, so the child could use it to escape. For that reason, [#start] returns
+/// only when the kernel has removed the thread, and the child must be a trusted program that waits
+/// until then. `ProcessBuilder` can't be used, because it would create its long-lived reaper thread
+/// inside the domain.
 final class Spawn {
   private static final boolean X86 = "amd64".equals(System.getProperty("os.arch"));
 

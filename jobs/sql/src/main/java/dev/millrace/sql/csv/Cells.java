@@ -39,6 +39,9 @@ final class Cells {
 
   private Cells() {}
 
+  /// Builds the pattern for numbers with the given decimal mark. It accepts an exponent and
+  /// consistent groups of three digits, as in `1,234.5` or `1 234.5`, but not a leading zero as in
+  /// `007`.
   private static Pattern numbers(String decimalMark, String group) {
     return Pattern.compile(
         "[-+−]?(?="

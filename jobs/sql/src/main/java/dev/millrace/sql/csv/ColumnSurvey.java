@@ -252,8 +252,8 @@ final class ColumnSurvey {
         List.of("read as text, because " + why));
   }
 
-  /// Builds the column's format. Text values are trimmed only if the whole column shows that the
-  /// program which wrote it pads its cells.
+  /// Builds the column's format. Text values are trimmed only if the padding was evidently added by
+  /// the program that wrote the file: every cell is padded, or all cells have the same width.
   private ColumnFormat format(
       CellType found,
       char mark,

@@ -39,8 +39,8 @@ import java.util.stream.Stream;
 /// Each file is first *surveyed*, which means scanned to infer its column types. A large file in a
 /// plain format is surveyed from its first rows, and then read by DuckDB itself (see [DirectScan]).
 /// Every other file is surveyed in full, and then read again to send its rows to the engine in one
-/// standard form. If the data is ambiguous, the query fails with a question (a *doubt*), which the
-/// user resolves with `--answer`.
+/// standard form. If the data is ambiguous, the query fails with a question, which the user
+/// resolves with `--answer`.
 public final class CsvTable {
   private static final long LARGE_BYTES = ByteUnits.MIB;
   private static final long SAMPLE_ROWS = 2000;

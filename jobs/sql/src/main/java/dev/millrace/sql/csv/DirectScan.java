@@ -118,7 +118,9 @@ final class DirectScan {
           case VARCHAR -> "true";
           case BOOLEAN -> "lower($c) IN ('true', 'false')";
           case BIGINT -> "$v::VARCHAR = $c";
-          // The decimal mark is known only if the file's own sample contained fractions.
+          // If the file's own sample had only integers, its decimal mark is unknown, so a later
+          // fraction must fail the scan. The comparisons with '1' and '00' reject codes with a
+          // leading zero, such as `007`.
           case DOUBLE ->
               format.type() != CellType.DOUBLE
                   ? "TRY_CAST($c AS BIGINT)::VARCHAR = $c AND " + EXACT
@@ -155,8 +157,9 @@ final class DirectScan {
         .forEach(name -> labels.addAll(List.of(name, '\uFEFF' + name)));
     String whole =
         filled.stream().limit(2).map(cell -> cell + " IS NOT NULL").collect(joining(" AND "));
-    // Most rows pass the first branch. Each further branch that is evaluated adds about a tenth to
-    // the scan time.
+    // The first branch is a cheap test that most rows pass: a first cell that sorts before all the
+    // labels can't be one of them. Each further branch that is evaluated adds about a tenth to the
+    // scan time.
     return "CASE WHEN c0 < %s AND %s THEN true WHEN %2$s AND NOT coalesce(%s, false) THEN true ELSE %s END"
         .formatted(SqlQuotes.string(Collections.min(labels)), whole, isAmong("c0", labels), FAIL);
   }

@@ -155,9 +155,10 @@ final class NumberSurvey {
     if (pointElsewhere) {
       return Optional.of('.');
     }
-    // Other columns with commas may contain lists, so also require a semicolon separator. If they
-    // do look like lists, and this column has both `521` and `2,722`, the comma more likely groups
-    // thousands, so ask.
+    // Here the only evidence is commas in other columns, and those might be lists such as `1,3`.
+    // Accept the comma as the decimal mark only in a semicolon-separated file. Even then, ask if
+    // the other columns do look like lists and this column has both `521` and `2,722`, because its
+    // comma more likely groups thousands.
     boolean weak = others.byListsOnly() && hasThreeDigitInteger;
     return separator.equals(";") && !weak ? Optional.of(',') : Optional.empty();
   }

@@ -9,9 +9,10 @@ import java.util.function.Predicate;
 /// files.
 ///
 /// @param files the number of files that have the column
-/// @param mixed whether its types in different files have no common type other than text
+/// @param mixed whether the column became text because the files disagree on its type, as when one
+///   has numbers and another has dates
 /// @param doubt the question to ask the user if a query reads the column, when its format is
-///   ambiguous (see [ColumnFormat#doubt])
+///   ambiguous
 record TableColumn(String name, CellType type, int files, boolean mixed, Optional<String> doubt) {
   TableColumn mergedWith(TableColumn other) {
     CellType both = type.commonType(other.type);

@@ -141,8 +141,12 @@ final class DeltaLog {
                 .equals(Optional.of(root)));
   }
 
-  /// Whether a table's log determines which of the matching files are read. It does not if the name
-  /// refers to a subfolder that the table has never used, such as `exports/`.
+  /// Whether a table's log determines which of the matching files are read. It does not if the
+  /// query names a subfolder that the table has never used, such as `exports/`: those files are
+  /// read as they are. If older log entries were cleaned up, the log can't prove that the subfolder
+  /// was never used, so the user must confirm it.
+  ///
+  /// @param wholeHistory whether the log still has every version of the table
   private boolean applies(
       String root, List<Source> files, Snapshot snapshot, boolean wholeHistory) {
     StoredName name = table.name();
@@ -284,7 +288,8 @@ final class DeltaLog {
     while (!pending.isEmpty()) {
       Source file = pending.pop();
       Source commit = file.name().endsWith(".parquet") ? parquet.asJson(file) : file;
-      // A commit that changes a file's deletion vector both adds and removes it, in any order.
+      // A commit that changes a file's deletion vector both adds and removes that file, in any
+      // order. Additions are therefore applied last.
       Map<String, JsonNode> added = new HashMap<>();
       try (MappingIterator<JsonNode> actions = reader.readValues(commit.stream(0))) {
         while (actions.hasNextValue()) {

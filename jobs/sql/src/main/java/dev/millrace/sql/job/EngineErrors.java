@@ -53,8 +53,9 @@ final class EngineErrors {
   private static final Pattern MISSING_FILENAME =
       Pattern.compile("(?i)(?:Binder|Parser) Error: .*filename");
 
-  /// DuckDB has reached `max_temp_directory_size`, or the disk has refused a write. The bare reason
-  /// comes from Java, when the engine's process copies a file to the scratch space.
+  /// Matches the errors for a full scratch space: DuckDB has reached `max_temp_directory_size`, or
+  /// the disk has refused a write. The message has no error class if it comes from Java, when the
+  /// engine's process copies a file to the scratch space.
   private static final Pattern SCRATCH_FULL =
       Pattern.compile(
           "Out of Memory Error: failed to offload data block|(?:(?:IO|FATAL|TransactionContext) Error: (?:Could not|Cannot|Failed to) .*: )?No space left on device");

@@ -179,6 +179,8 @@ final class JsonTable {
         names -> action.accept(names.stream().map(name -> written(name, names)).toList(), names));
   }
 
+  /// Undoes DuckDB's renaming of a duplicate name. For example, returns `T` for the column `T_1`,
+  /// if no sampled field is called `T_1` and another column is called `t`.
   private String written(String name, List<String> names) {
     String stem = name.replaceFirst("_\\d+$", "");
     return !sampledFields.contains(name) && names.stream().anyMatch(stem::equalsIgnoreCase)

@@ -149,6 +149,9 @@ final class ParquetTable {
     return parts;
   }
 
+  /// Returns the SQL expression that converts a duration column to an interval, or to seconds if
+  /// the user asked for that. Unless the user has chosen, the expression fails on nanoseconds that
+  /// an interval can't hold.
   private String duration(String file, List<String> path, String value, long perSecond) {
     Optional<String> answer = table.answers().answerFor(Answers.Question.DURATIONS, file);
     if (answer.equals(Optional.of("seconds"))) {

@@ -53,7 +53,8 @@ record TableFiles(StoredName name, Answers answers, Consumer<String> notes) {
   List<Source> dataFiles(List<Source> found, DeltaLog delta) throws IOException {
     List<Source> files = new ArrayList<>(found);
     leaveOut(files, file -> isAnswered(file.name(), "skip"), "you chose to skip it");
-    // A query may ask for a log itself.
+    // Transaction logs are ignored if the query names a single file, or asks for the log files
+    // themselves.
     if ((found.size() > 1 || !name.keys().single())
         && !name.text().matches("(?s).*/(?:_delta_log|metadata)/[^/]*")) {
       files = new ArrayList<>(delta.currentFiles(files));

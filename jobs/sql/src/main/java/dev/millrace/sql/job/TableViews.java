@@ -33,7 +33,8 @@ import java.util.function.Consumer;
 final class TableViews {
   private static final int MAX_LISTED_COLUMNS = 60;
 
-  /// The column with the path of each row's file, which no view shows.
+  /// The name of an internal column that holds the path of each row's file. The finished views
+  /// exclude it.
   private static final String PATH = "$path";
 
   private final Engine engine;
@@ -203,6 +204,8 @@ final class TableViews {
         tableFiles.notes());
   }
 
+  /// Adds a CSV file to a table, and returns its column names. If it is unreadable, is one of
+  /// several files and has no table-like extension, the error also explains how to skip it.
   private List<String> add(CsvTable table, Source file, boolean amongOthers) throws IOException {
     try {
       return table.add(file, sampling);

@@ -47,6 +47,10 @@ final class TypeUnion {
       Set.of(SqlType.LIST, SqlType.MAP, SqlType.STRUCT, "JSON");
 
   /// One part of the table, with the conversions to apply to its values.
+  ///
+  /// @param kinds the type name of each column or nested field, keyed by its path
+  /// @param changes for each path that needs one, a function from the value's SQL expression to the
+  ///   converted expression
   private record Member(
       TablePart part,
       SqlType rows,
@@ -112,7 +116,8 @@ final class TypeUnion {
       Optional.ofNullable(member.kinds().get(path))
           .ifPresent(kind -> byKind.computeIfAbsent(kind, _ -> new ArrayList<>()).add(member));
     }
-    // Check text first, so that a column with no values in any file keeps the more specific type.
+    // A type whose parts have no values gives way to the others. Text is checked first, so that a
+    // column with no values in any file keeps the more specific type.
     for (String kind :
         byKind.keySet().stream().sorted(Comparator.comparing(it -> !it.equals(TEXT))).toList()) {
       if (byKind.size() > 1 && isEmpty(kind, byKind.getOrDefault(kind, List.of()), path)) {
@@ -217,8 +222,8 @@ final class TypeUnion {
     List<Member> fine = new ArrayList<>();
     List<Member> coarse = new ArrayList<>();
     byKind.forEach((kind, some) -> (kind.endsWith(NANOS) ? fine : coarse).addAll(some));
-    // pandas writes nanoseconds even for whole seconds. Microseconds reach the year 9999, and
-    // DuckDB has more functions for them.
+    // Prefer microseconds unless a value needs nanoseconds, which pandas writes even for whole
+    // seconds. Microsecond timestamps reach the year 9999, and DuckDB has more functions for them.
     if (!anyValueMatches(fine, path, value -> "epoch_ns(" + value + ") % 1000 <> 0")) {
       return micros;
     }

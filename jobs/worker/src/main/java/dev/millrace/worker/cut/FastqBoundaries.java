@@ -38,8 +38,9 @@ final class FastqBoundaries implements RecordBoundaries {
     long qualities = input.lineEnd(plus);
     boolean bare = input.at(plus + 1) == '\n' || input.at(plus + 1) == '\r';
     long end = input.lineEnd(qualities);
-    // Wrapped qualities can look like a name and its repetition, but all their lines are equally
-    // long.
+    // If qualities are wrapped over several lines, one may begin with `@` and another with `+`,
+    // like a name and its repetition. Wrapped lines are equally long, so require the name and
+    // sequence lines to differ in length.
     boolean repeats =
         sequence - name != plus - sequence && name(input, plus).equals(name(input, name));
     return (bare || repeats)

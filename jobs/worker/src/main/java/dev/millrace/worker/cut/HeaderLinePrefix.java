@@ -45,7 +45,7 @@ public final class HeaderLinePrefix {
                 + ")");
   }
 
-  /// Returns a mark that matches every line beginning with `prefix`, which must not be empty.
+  /// Returns an instance that matches every line beginning with `prefix`, which must not be empty.
   public static HeaderLinePrefix of(String prefix) {
     return new HeaderLinePrefix(prefix, "");
   }

@@ -17,7 +17,7 @@ import java.util.Optional;
 /// Adjusts the input ranges of a shell command's tasks so that they contain whole records, such as
 /// CSV rows or FASTA sequences. The scheduler divides the input by size into *pieces*, each
 /// consisting of one *segment* per input file. This class moves each segment's ends to record
-/// boundaries, giving a [InputSlice].
+/// boundaries, giving an [InputSlice].
 ///
 /// An input that can't be cut is treated as one large record, and belongs to the piece that has its
 /// first byte. One instance serves all tasks of a job. Thread-safe. See decision 50.
@@ -148,8 +148,8 @@ public final class InputCutter {
     return slice;
   }
 
-  /// Returns the mark that identifies header lines in a command's output under `--header-prefix`.
-  /// If the input is SAM, or binary data such as BAM, `@` marks only SAM header lines.
+  /// Returns the prefix that identifies header lines in a command's output under `--header-prefix`.
+  /// If the input is SAM, or binary data such as BAM, the prefix `@` matches only SAM header lines.
   public HeaderLinePrefix outputMark(PieceInput input, Segment segment, TaskContext context) {
     HeaderLinePrefix given = linePrefix.orElseThrow();
     if (!given.prefix().equals(HeaderLinePrefix.SAM.prefix())) {

@@ -13,10 +13,10 @@ import java.util.Optional;
 /// @param kind the input's format, or empty if it wasn't detected
 /// @param lines whether the input consists of lines. If so, its last line needs a line feed before
 ///   another input follows
-/// @param alone whether the command must be run separately for this portion, instead of on several
-///   portions together
+/// @param alone whether the command must be run separately for this slice, instead of on several
+///   slices together
 /// @param needsRun whether there is anything for the command to process
-/// @param check verifies the portion's end, if that isn't certain to be a record boundary
+/// @param check verifies the slice's end, if that isn't certain to be a record boundary
 public record InputSlice(
     Segment segment,
     int headerBytes,
@@ -34,12 +34,12 @@ public record InputSlice(
         Map.of(InputKind.VCF, HeaderLinePrefix.VCF, InputKind.SAM, HeaderLinePrefix.SAM)::get);
   }
 
-  /// Whether the input's first records are in an earlier portion.
+  /// Whether the input's first records are in an earlier slice.
   public boolean continues() {
     return segment.offset() > headerBytes;
   }
 
-  /// Returns a portion that contains only the input's header, without any records.
+  /// Returns a slice that contains only the input's header, without any records.
   public InputSlice onlyHeader() {
     Segment header = new Segment(segment.input(), segment.label(), 0, headerBytes);
     return new InputSlice(header, headerBytes, kind, lines, alone, needsRun, Optional.empty());

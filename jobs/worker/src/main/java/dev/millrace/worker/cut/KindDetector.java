@@ -25,8 +25,13 @@ final class KindDetector {
           "BZh[1-9](1AY&SY|\\x17rE8P)|\\xfd7zXZ\\x00|PK\\x03\\x04|\\x04\\x22\\x4d\\x18"
               + "|7z\\xbc\\xaf|LZIP\\x01|\\x1f\\x9d");
 
+  /// Matches UTF-16 or UTF-32 by its byte order mark, or UTF-16 by seven ASCII characters that
+  /// alternate with NULs.
   private static final Pattern WIDE_TEXT =
       Pattern.compile("\\xff\\xfe|\\xfe\\xff|\\x00\\x00\\xfe\\xff|\\x00?([\\x09-\\x7e]\\x00){7}");
+
+  /// Matches the start of XML, HTML or a JSON document of several lines. The first line of such
+  /// JSON ends in `{`, `[` or a comma, unlike in a file with one JSON value per line.
   private static final Pattern DOCUMENT =
       Pattern.compile(
           "(\\xef\\xbb\\xbf)?\\s*+(<\\?xml|(?i:<!doctype|<html)|[{\\[] *+\\r?\\n"

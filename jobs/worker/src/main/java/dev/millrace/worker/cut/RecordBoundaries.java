@@ -28,8 +28,8 @@ public interface RecordBoundaries {
     return (input, line) -> input.startsWith(line, bytes);
   }
 
-  /// Returns the first line, from `line` on, at which a record can begin. This is only an
-  /// optimization.
+  /// Returns the first line, from `line` on, at which a record can begin. By default, no line is
+  /// skipped.
   default long skip(InputBytes input, long line) {
     return line;
   }

@@ -41,7 +41,8 @@ public interface TaskData {
   /// job.
   ContentReader open(Stored stored);
 
-  /// Calls [dev.millrace.content.ContentStore#retain] for a version that the job does not hold.
+  /// Keeps a version's data from being freed while it is read, by calling
+  /// [dev.millrace.content.ContentStore#retain]. This is for a version that the job does not hold.
   void retain(StoredVersion version);
 
   /// Begins to write output.

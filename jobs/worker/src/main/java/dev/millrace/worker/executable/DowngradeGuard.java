@@ -31,7 +31,7 @@ public final class DowngradeGuard implements Sandbox {
   private final Sandbox sandbox;
   private final Path file;
 
-  /// The content of the file, or null until it has been read.
+  /// The highest level recorded in `file`, or null until that file has been read.
   @GuardedBy("this")
   private @Nullable SandboxLevel best;
 

@@ -62,11 +62,14 @@ final class EnvironmentRelocator {
   /// The characters allowed in the new path, which is inserted into scripts without quotes.
   private static final Pattern PLAIN = Pattern.compile("[\\p{L}\\p{N}_/.@+-]+");
 
-  /// Matches the context before a prefix: the prefix must start a path, or follow an option as in
-  /// `-L/opt/env/lib`.
+  /// Matches the context before a prefix, in three cases. The prefix starts a path, so it doesn't
+  /// follow a character that could belong to one. It is a shell default value, as in
+  /// `${DIR:-/opt/env}`. Or it follows an option, as in `-L/opt/env/lib`.
   private static final String BEFORE =
       "(?:(?<![\\w.})~\\x80-\\xff-])|(?<=[:+]-)|(?<=(?:^|[^\\w/.-])-[A-Za-z]{1,10}))";
 
+  /// Matches the context after a prefix. The prefix's last folder name must end there, so that
+  /// `/opt/env` doesn't match in `/opt/env2` or `/opt/env.old`.
   private static final String AFTER = "(?![\\w\\x80-\\xff-]|\\.\\w)";
 
   /// Libraries contain short paths such as `/data` or `/env` for reasons of their own, so outside

@@ -182,6 +182,9 @@ final class EnvironmentSetup {
         - 2 * headRoom.applyAsLong(folder.toFile().getTotalSpace());
   }
 
+  /// Unpacks an environment's archive into `folder`, and activates it unless it is a container
+  /// image.
+  ///
   /// @param folder a new folder, which the caller must remove if this fails
   /// @param relocate whether runs will see the environment at its real path
   /// @throws MillraceException INVALID_ARGUMENT for an invalid archive; DISK_FULL, CANCELLED, and

@@ -28,7 +28,8 @@ import java.util.List;
 import java.util.Optional;
 
 /// Runs a shell command over one task's piece of a job's input. One execution of the command is
-/// called a *run*, and a *portion* is the part of one input file that is fed to it.
+/// called a *run*, and a *portion* (an `InputSlice`) is the part of one input file that is fed to
+/// it.
 ///
 /// Normally each piece is one run, with its portions concatenated. A missing final line feed is
 /// added to every text input except the job's last, so that lines aren't joined. Inputs that aren't
@@ -111,7 +112,9 @@ final class ExecutableCall implements Call {
   /// number.
   @Override
   public Optional<Bytes> stateForShiftedInputs(Bytes state, int by) {
-    // With `--rows`, each piece's output keeps its own header, which only the second stage removes.
+    // Output with a kept header normally depends on the piece's position in the job, so it can't be
+    // reused. `--rows` is the exception: each piece's output keeps its own header, and only the
+    // second stage removes it.
     boolean joined = keepsHeader() && (hasHeaderPrefix() || !program.settings().rows());
     return !program.files() && !joined && !state.equals(NOT_REUSABLE_STATE)
         ? Optional.of(state)

@@ -124,7 +124,8 @@ public final class LocalPrograms implements Programs {
   /// another process can plan a job without having the program.
   public ProgramTraits traits(Program program, JobOptions options) {
     if (program.isQuery()) {
-      // Only a balancer that lacks this instruction asks, and it would wrongly split the inputs.
+      // A balancer asks for the traits of `sql` only if it runs an older release without that
+      // instruction. Such a balancer would wrongly split the query's inputs.
       throw new MillraceException(
           ErrorCode.UNSUPPORTED,
           "sql: the balancer runs an older release: upgrade all nodes, see 'millrace upgrade'");

@@ -26,12 +26,14 @@ import java.util.stream.Collectors;
 final class MergedHeader {
   private static final int SHOWN_CHARACTERS = 120;
 
-  /// The pattern's groups together identify what a VCF or SAM header line declares.
+  /// Matches what a VCF or SAM header line declares. The groups together identify it, such as
+  /// `##contig=<ID=chr1` in VCF, or `@SQ` and `SN:chr1` in SAM.
   private static final Pattern SUBJECT =
       Pattern.compile(
           "(##[^=]++=<ID=[^,>]*+|##[^=]++=(?!<)|#CHROM|@HD)|(@SQ|@RG|@PG).*?(\t(?:SN|ID):[^\t]*+)");
 
-  /// The parts of a declaration on which the meaning of records depends.
+  /// Matches the parts of a declaration on which the meaning of the records depends, such as a
+  /// contig's `length=` or a read group's `SM:`.
   private static final Pattern MEANING =
       Pattern.compile("^#CHROM.*|(?<=,)(length|Number|Type)=[^,>]*|(?<=\t)(LN|SM):[^\t]*");
 

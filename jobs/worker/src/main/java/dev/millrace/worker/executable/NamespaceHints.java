@@ -28,6 +28,8 @@ final class NamespaceHints {
           "/tmp",
           "TMPDIR");
 
+  /// Matches a path that exists only in a sandbox with namespaces, such as `/program`. `/tmp`
+  /// counts only in a "Permission denied" message.
   private static final Pattern FIXED_PATH =
       Pattern.compile(
           "(?<![\\w/.-])/(?:(?:program|with|input|out)\\b|tmp(?=/[^/]*Permission denied)|(?<=denied: '/)tmp(?=/[^/]*$))");

@@ -93,8 +93,8 @@ final class PersistentImageCache {
   boolean take(Kept image, Path empty) {
     Path files = folderOf(image).resolve(FILES);
     try {
-      // The node may have been run by an ordinary user before and by root now, whose programs run
-      // as another user.
+      // The owner differs if the node was run by an ordinary user before and is run by root now,
+      // because root's programs run as a separate user.
       if (!Files.getOwner(files).equals(Files.getOwner(empty))) {
         return false;
       }

@@ -9,8 +9,8 @@ import java.io.OutputStream;
 import java.util.List;
 
 /// Writes one task's piece of the input to a command's standard input. The piece consists of
-/// portions, one for each input file, and each is preceded by its file's header if it needs one.
-/// Used by one thread.
+/// slices, one for each input file, and each is preceded by its file's header if it needs one. Used
+/// by one thread.
 final class PieceFeed implements ProgramRun.Feed {
   private final PieceInput input;
   private final List<InputSlice> slices;
@@ -50,7 +50,7 @@ final class PieceFeed implements ProgramRun.Feed {
     return endedWithLineFeed;
   }
 
-  /// Writes a portion, preceded by its header.
+  /// Writes a slice, preceded by its header.
   ///
   /// @return the last byte written, or a line feed if there was none
   private int copy(InputSlice slice, OutputStream stdin) throws IOException {

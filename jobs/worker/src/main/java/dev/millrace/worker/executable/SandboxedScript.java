@@ -18,11 +18,8 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// Runs a user's stored [Script] in the sandbox, like a shell command with `--files`, and collects
-/// the files that it writes in memory.
-///
-/// @param notLimited the resources whose limits this machine can't enforce
-/// @param shell runs the command, with the script mounted as a `--with` file
+/// Runs a user's stored [Script] in the sandbox, like a shell command with `--files`. The files
+/// that the script writes are collected in memory.
 record SandboxedScript(
     ObjectRef file, Optional<ObjectRef> environment, List<String> notLimited, Shell shell)
     implements Script {

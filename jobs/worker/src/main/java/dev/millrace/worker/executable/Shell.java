@@ -281,7 +281,8 @@ final class Shell {
               "--max-output")
           .withDetails(exceeded("output", limits.outputBytes()));
     }
-    // The file-sending script checks the command's status itself, so its own status must be 0.
+    // For a job with output files, the script of [FolderFiles] has already checked the command's
+    // status against `--ok-status`, so the script's own status must be 0.
     requireSuccess(
         what, ended, limits, sink instanceof FolderFiles ? ProgramSettings.NONE : settings);
   }
@@ -314,6 +315,9 @@ final class Shell {
         limits.timeMillis());
   }
 
+  /// Builds the request for a command that runs with this machine's bash, outside a container
+  /// image.
+  ///
   /// @param script the arguments of a bash script around the command, or an empty list
   private SandboxRequest hostRequest(
       String command, List<String> script, Map<String, String> environment, TaskLimits limits) {
@@ -328,8 +332,8 @@ final class Shell {
     return request(words, environment, limits);
   }
 
-  /// Like [#hostRequest], with the image's shell. The locale is left to the image, which may not
-  /// have the usual one.
+  /// Builds the request for a command that runs with a container image's shell. `LC_CTYPE` isn't
+  /// set, because the image may not have that locale.
   private SandboxRequest imageRequest(
       UnpackedImage image,
       String command,

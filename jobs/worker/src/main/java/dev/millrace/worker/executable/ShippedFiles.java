@@ -35,7 +35,7 @@ public final class ShippedFiles {
   private static final class Copy {
     final Path path;
 
-    /// The size is known once the file is on the disk.
+    /// The size on disk, or empty until the copy has been fetched.
     volatile OptionalLong sizeBytes = OptionalLong.empty();
 
     int users;

@@ -32,13 +32,16 @@ public record UnpackedImage(
   /// exiting.
   private static final String STRICT_MODE = "set -eu; command set -o pipefail 2> /dev/null || :; ";
 
+  /// Describes an unpacked image, and finds its shell.
+  ///
   /// @param root the folder with the image's files, after [ImageFiles#prepare]
   static UnpackedImage of(Path root, ImageSettings settings) throws IOException {
     var files = new ImageFiles(root);
     Map<String, String> variables = new HashMap<>(settings.variables());
     variables.keySet().removeIf(name -> !SandboxRequest.isVariableName(name));
     String path = variables.computeIfAbsent("PATH", _ -> DEFAULT_PATH);
-    // The sandbox hides /etc/ld.so.preload. The variable affects only the image's own programs.
+    // The sandbox hides the image's /etc/ld.so.preload, so its libraries are listed in LD_PRELOAD
+    // instead, which affects only the image's own programs.
     for (String library : files.preloadedLibraries()) {
       variables.merge("LD_PRELOAD", library, (first, next) -> first + ":" + next);
     }

@@ -38,6 +38,8 @@ public final class WaitingProcesses implements AutoCloseable {
     }
   }
 
+  /// A prestarted process in the pool.
+  ///
   /// @param round the value of [#rounds] when the process was started
   private record Waiting(
       Shape shape, StartedProcess started, Optional<EmptyInputs> inputs, long round) {}
@@ -55,6 +57,7 @@ public final class WaitingProcesses implements AutoCloseable {
   @GuardedBy("this")
   private boolean starting;
 
+  /// The number of calls of `removeIdle` so far.
   @GuardedBy("this")
   private long rounds;
 

@@ -27,8 +27,8 @@ public final class Plugins implements AutoCloseable {
 
   private static final String BUILT_IN_OWNER = "one that comes with Millrace";
 
-  /// Built-in instruction names that were unused in release 0.2. A plug-in that has one of them
-  /// overrides the built-in instruction.
+  /// The names of built-in instructions that were added after release 0.2. An existing plug-in may
+  /// already use one of them, and then overrides the built-in instruction.
   private static final Set<String> REPLACEABLE = Set.of("archive", "sql");
 
   /// The maximum number of jars that are loaded. Any others are skipped.

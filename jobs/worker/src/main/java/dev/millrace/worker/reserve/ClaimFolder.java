@@ -29,7 +29,8 @@ final class ClaimFolder {
   /// necessary.
   static ClaimFolder open(List<Path> parents) throws IOException {
     int user = ProcessUser.id().orElseThrow();
-    // A process id is only meaningful within its PID namespace.
+    // The folder's name includes the PID namespace, because the process ids in claims are only
+    // meaningful within it.
     Object namespace = Files.getAttribute(Path.of("/proc/self/ns/pid"), "unix:ino");
     var mode = PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------"));
     for (Path parent : parents) {

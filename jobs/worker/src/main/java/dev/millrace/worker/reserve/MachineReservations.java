@@ -19,7 +19,8 @@ import java.util.concurrent.atomic.AtomicLong;
 ///
 /// There is no lock, so a process that is stopped or killed at any point blocks no other. A claim
 /// is first written as granted, and then checked against the others. If two processes do so at the
-/// same time, at least one sees the other's claim and withdraws its own if both don't fit.
+/// same time, at least one sees the other's claim, and withdraws its own if there isn't room for
+/// both.
 public final class MachineReservations implements Reservations {
   private static final Path SHARED_MEMORY = Path.of("/dev/shm");
 

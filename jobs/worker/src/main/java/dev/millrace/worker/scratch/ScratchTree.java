@@ -40,7 +40,8 @@ public final class ScratchTree implements InodeTree, AutoCloseable {
   private static final int HANDLE_BYTES = 128;
   private static final int ALL_PERMISSIONS = 0777;
 
-  /// The mode of `/tmp`. Ruby, for one, refuses a folder that all can write without the sticky bit.
+  /// The mode of `/tmp`. It includes the sticky bit, because some programs, such as Ruby, refuse a
+  /// world-writable temporary folder without it.
   private static final int TEMPORARY_MODE = 01777;
 
   private static final int FOLDER_MODE = 0755;

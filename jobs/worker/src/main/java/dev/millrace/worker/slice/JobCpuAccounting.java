@@ -10,22 +10,22 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /// Tracks the time that jobs have received on this worker, and decides which job gets a slot next.
-/// Jobs are grouped into `QueueLevels` by how much time they have used, and a *pipeline* is one
-/// task attempt that competes for a slot. This class uses start-time fair queueing (Goyal, Vin and
-/// Cheng, 1996) twice: among the levels, and among the jobs in each level.
+/// Jobs are grouped into `QueueLevels` by how much time they have used. This class uses start-time
+/// fair queueing (Goyal, Vin and Cheng, 1996) twice: among the levels, and among the jobs in each
+/// level.
 ///
 /// Each level has a *pace*: its time, weighted by job priority and scaled so that all levels
 /// advance equally fast when each gets its target share. Within a level, each job has a *served*
-/// time. Both count only time during which some pipeline was waiting, so using an uncontended slot
+/// time. Both count only time during which some task was waiting, so using an uncontended slot
 /// costs nothing.
 ///
 /// The *virtual* pace is that of the level that most recently got a slot, and each level likewise
 /// has a virtual served time. When a job starts waiting or changes level, it and its level are
 /// raised to these virtual values. They get their share from then on, but no credit for the past,
-/// when they wanted less. Otherwise a level that was idle, or had too few pipelines to use its
-/// share, would return with a far lower pace and starve the others until it caught up. Only level 0
-/// may keep some credit, one small quantum per slot, so that a small job starts immediately in as
-/// many slots as it can use.
+/// when they wanted less. Otherwise a level that was idle, or had too few tasks to use its share,
+/// would return with a far lower pace and starve the others until it caught up. Only level 0 may
+/// keep some credit, one small quantum (time slice) per slot, so that a small job starts
+/// immediately in as many slots as it can use.
 ///
 /// Not thread-safe. Times are nanoseconds of one monotonic clock.
 final class JobCpuAccounting {
@@ -74,7 +74,8 @@ final class JobCpuAccounting {
     return settledNanos;
   }
 
-  /// Returns a job's account for a new pipeline. The job's earlier usage is preserved.
+  /// Registers a new task of a job, and returns the job's account. The job's earlier usage is
+  /// preserved.
   JobCpuUsage open(JobId job, Priority priority) {
     JobCpuUsage usage = present.get(job);
     if (usage == null) {
@@ -92,7 +93,7 @@ final class JobCpuAccounting {
     return usage;
   }
 
-  /// Records that one of the job's pipelines has ended.
+  /// Records that one of the job's tasks has ended.
   void close(JobCpuUsage usage) {
     usage.pipelines--;
     if (usage.pipelines == 0) {
@@ -106,7 +107,7 @@ final class JobCpuAccounting {
     }
   }
 
-  /// Called when a pipeline of the job starts waiting, before it is counted as waiting.
+  /// Called when a task of the job starts waiting, before it is counted as waiting.
   void startWaiting(JobCpuUsage usage) {
     if (usage.waiting == 0) {
       raiseToVirtualTimes(usage);
@@ -123,8 +124,8 @@ final class JobCpuAccounting {
     return level == 0 ? QueueLevels.SMALL_QUANTUM_NANOS * slots : 0;
   }
 
-  /// Advances the virtual times when a pipeline of the job starts a quantum. No waiting pipeline
-  /// ranks ahead of it.
+  /// Advances the virtual times when a task of the job starts a quantum. No waiting task ranks
+  /// ahead of it.
   void dispatched(JobCpuUsage usage) {
     int level = usage.level;
     virtualPaceNanos = Math.max(virtualPaceNanos, paceNanos[level]);
@@ -134,7 +135,7 @@ final class JobCpuAccounting {
   /// Charges all running jobs up to `now`, assuming that nothing has changed since the previous
   /// call.
   ///
-  /// @param contended whether a pipeline was waiting during that time
+  /// @param contended whether a task was waiting during that time
   void chargeRunningJobs(long now, boolean contended) {
     long passed = now - settledNanos;
     Check.that(passed >= 0, "time went back by %d ns", -passed);
@@ -172,7 +173,7 @@ final class JobCpuAccounting {
   /// Replaces the provisional slot time with the reported CPU time. Any excess of CPU time is
   /// charged as if a slot had been held for it, up to 30 s.
   ///
-  /// @param contended whether a pipeline is waiting
+  /// @param contended whether a task is waiting
   void report(JobCpuUsage usage, long heldNanos, long cpuNanos, boolean contended) {
     long extraCpuNanos = Math.clamp(cpuNanos - heldNanos, 0, MAX_EXTRA_CPU_NANOS);
     chargeSlotTime(usage, extraCpuNanos, contended);
@@ -192,7 +193,7 @@ final class JobCpuAccounting {
 
   /// Checks the invariants of one account.
   ///
-  /// @param heldNanos the slot time that the job's pipelines have held but not reported
+  /// @param heldNanos the slot time that the job's tasks have held but not reported
   void verify(JobCpuUsage usage, long heldNanos) {
     JobId job = usage.job;
     Check.that(present.get(job) == usage, "job %s: not known", job);
@@ -225,7 +226,7 @@ final class JobCpuAccounting {
     }
   }
 
-  /// Checks that `usages` are exactly those with pipelines.
+  /// Checks that `usages` are exactly the accounts of the jobs that have tasks on this worker.
   void verify(Set<JobCpuUsage> usages) {
     Check.that(Set.copyOf(present.values()).equals(usages), "%d jobs present", present.size());
     Check.that(idle.size() <= MAX_IDLE_JOBS, "%d idle jobs", idle.size());

@@ -13,12 +13,12 @@ import java.util.OptionalLong;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
-/// Shares a worker's slots among tasks by time slicing. Each task attempt has a `SlotHandle` as its
-/// handle, and one pipeline runs in each slot while the others wait. This class adds locking and
-/// waiting to [SliceQueue], which makes the decisions, and has no thread of its own. Thread-safe.
+/// Shares a worker's slots among tasks by time slicing. One task runs in each slot while the others
+/// wait, and each is represented by a `SlotHandle`. This class adds locking and waiting to
+/// [SliceQueue], which makes the decisions, and has no thread of its own. Thread-safe.
 ///
-/// A waiting pipeline can also take the slot of a pipeline that should have yielded but didn't
-/// check in time.
+/// A waiting task can also take the slot of a task that should have yielded but didn't check in
+/// time.
 public final class SliceGate {
   private static final long MIN_WAIT_NANOS = 1_000_000;
 
@@ -32,23 +32,22 @@ public final class SliceGate {
   @GuardedBy("lock")
   private final Map<SliceQueue.Entry, SlotHandle> handles = new HashMap<>();
 
-  /// Whether any pipeline is waiting for a slot or has overrun its turn. Written only under the
-  /// lock.
+  /// Whether any task is waiting for a slot or has overrun its turn. Written only under the lock.
   private volatile boolean contended;
 
-  /// @param slots how many pipelines may run at once
+  /// @param slots how many tasks may run at once
   public SliceGate(int slots, Clock clock, CpuTime cpu) {
     this.clock = clock;
     this.cpu = cpu;
     this.queue = new SliceQueue(slots, clock.nanoTime());
   }
 
-  /// Creates a pipeline for one attempt of the given job.
+  /// Creates the handle for one task attempt of the given job.
   public SlotHandle handle(JobId job, Priority priority) {
     return new SlotHandle(this, job, priority, lock.newCondition());
   }
 
-  /// The number of pipelines waiting for a slot.
+  /// The number of tasks waiting for a slot.
   public int waiting() {
     lock.lock();
     try {
@@ -58,7 +57,7 @@ public final class SliceGate {
     }
   }
 
-  /// The number of pipelines holding a slot.
+  /// The number of tasks holding a slot.
   public int running() {
     lock.lock();
     try {
@@ -80,7 +79,7 @@ public final class SliceGate {
     return contended;
   }
 
-  /// Waits until the pipeline has a slot or is abandoned.
+  /// Waits until the task has a slot or is abandoned.
   ///
   /// @return the time waited, in nanoseconds
   long enter(SlotHandle handle) {
@@ -97,11 +96,11 @@ public final class SliceGate {
     }
   }
 
-  /// Returns whether the pipeline must now yield its slot by calling [#giveWay]. If not, and its
+  /// Returns whether the task must now yield its slot by calling [#giveWay]. If not, and its
   /// quantum (time slice) is over, another quantum begins.
   ///
-  /// @param cpuNanos the CPU time used since the pipeline's last report. If empty, its time in the
-  ///   slot counts instead
+  /// @param cpuNanos the CPU time used since the task's last report. If empty, its time in the slot
+  ///   counts instead
   boolean asksToGiveWay(SlotHandle handle, OptionalLong cpuNanos) {
     lock.lock();
     try {
@@ -143,7 +142,7 @@ public final class SliceGate {
   /// Releases the slot until [#comeBack] is called.
   ///
   /// @param cpuNanos see [#asksToGiveWay]
-  /// @return false if the pipeline isn't running
+  /// @return false if the task isn't running
   boolean goOutside(SlotHandle handle, OptionalLong cpuNanos) {
     lock.lock();
     try {
@@ -225,7 +224,7 @@ public final class SliceGate {
     grantAndSignal(now);
   }
 
-  /// Waits until the pipeline has a slot. If it is abandoned first, it is removed from the queue.
+  /// Waits until the task has a slot. If it is abandoned first, it is removed from the queue.
   @GuardedBy("lock")
   private long awaitSlot(SlotHandle handle, SliceQueue.Entry entry, long since) {
     grantAndSignal(since);

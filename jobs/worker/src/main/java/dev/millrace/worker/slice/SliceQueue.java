@@ -49,11 +49,12 @@ import java.util.concurrent.TimeUnit;
 /// of an operation grows with the number of pipelines, of which there are only a few per slot.
 final class SliceQueue {
   /// How long a pipeline may fail to notice that it has to yield. After that its slot goes to
-  /// another pipeline, and the cores are oversubscribed by one until it checks. That is better than
-  /// making a small job wait for a large one.
+  /// another pipeline, so one more pipeline runs than there are slots until the late one checks.
+  /// That is better than making a small job wait for a large one.
   static final long LATE_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
-  /// How soon to recheck whether a pipeline that can't wait has moved ahead in the order.
+  /// How often a running pipeline checks whether to yield while an urgent pipeline (see
+  /// `cannotWaitFor`) is waiting, but doesn't yet rank ahead of it.
   static final long RECHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
   enum State {
@@ -176,7 +177,7 @@ final class SliceQueue {
     accounting.report(entry.usage, held, cpuNanos, waiting > 0);
   }
 
-  /// Whether a pipeline that is RUNNING or LATE has to give way now.
+  /// Whether a pipeline that is RUNNING or LATE has to yield now.
   boolean givesWay(Entry entry, long now) {
     chargeUpTo(now);
     return entry.state == State.LATE || mustYield(entry, now);
@@ -186,7 +187,7 @@ final class SliceQueue {
     return waitersAhead(entry, now) > 0;
   }
 
-  /// The number of waiting pipelines to which this one has to give way.
+  /// The number of waiting pipelines to which this one has to yield.
   private int waitersAhead(Entry entry, long now) {
     int count = 0;
     boolean over = now - entry.quantumEndNanos() >= 0;
@@ -200,12 +201,14 @@ final class SliceQueue {
     return count;
   }
 
+  /// Whether `other` is urgent enough to preempt `running` within its quantum, provided that it
+  /// also ranks ahead. See "Preemption" in the class comment.
   private static boolean cannotWaitFor(Entry running, Entry other) {
     long less = running.usage.chargedNanos() - other.usage.chargedNanos();
     return other.cameBack || (other.usage.level == 0 && less >= QueueLevels.SMALL_QUANTUM_NANOS);
   }
 
-  /// Begins another quantum in the same slot, when the last one is over.
+  /// Begins another quantum in the same slot, if the current quantum has ended.
   void renew(Entry entry, long now) {
     Check.that(entry.state == State.RUNNING, "renewed in %s", entry.state);
     if (now - entry.quantumEndNanos() >= 0) {

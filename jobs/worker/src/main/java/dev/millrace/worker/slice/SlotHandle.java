@@ -10,13 +10,13 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
-/// A task attempt's handle on the time-slicing gate, through which it acquires and yields its slot.
-/// It belongs to the thread that calls `enter`, which must be a platform thread. Other threads may
-/// call only [#abandon] and [#evict].
+/// A task attempt's handle on the time-slicing gate (`SliceGate`), through which it acquires and
+/// yields its slot. The scheduler calls such an attempt a *pipeline*. The handle belongs to the
+/// thread that calls `enter`, which must be a platform thread. Other threads may call only
+/// [#abandon] and [#evict].
 ///
-/// ```
-/// enter … yieldIfDue … outside(…) … yieldIfDue … leave
-/// ```
+/// The thread calls `enter`, then `yieldIfDue` regularly and `runWithoutSlot` around long waits,
+/// and finally `leave`.
 public final class SlotHandle {
   private static final long MIN_PARK_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
@@ -149,9 +149,8 @@ public final class SlotHandle {
     gate.leave(this, OptionalLong.empty());
   }
 
-  /// Attaches external work (a *companion*), such as a child process, whose CPU time is charged to
-  /// this pipeline and which is suspended while the pipeline has no slot. Only one can be attached
-  /// at a time.
+  /// Attaches external work, such as a child process, whose CPU time is charged to this pipeline
+  /// and which is suspended while the pipeline has no slot. Only one can be attached at a time.
   public void attachExternalWork(ExternalWork other) {
     Check.that(externalWork == null, "a second companion");
     companionCpuNanos = other.cpuNanos();

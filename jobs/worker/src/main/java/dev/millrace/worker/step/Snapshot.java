@@ -151,7 +151,8 @@ final class Snapshot implements AutoCloseable {
               progress -> {
                 StoredFile known = bytes;
                 StoredFile file = known == null ? opener.apply(ref) : known;
-                // The record of a small file contains its bytes, so keeping it would fill the heap.
+                // An open small file holds its bytes in memory, so caching all of them would fill
+                // the heap.
                 bytes = entry.sizeBytes() > Limits.INLINE_BYTES ? file : null;
                 file.transferTo(offset, length, progress.watching(sink));
                 return length;

@@ -128,6 +128,8 @@ final class StepFolders implements AutoCloseable {
     return copy.folder();
   }
 
+  /// Returns the sandbox mount for a path of the tree. It is writable if the path, or any bind or
+  /// temporary folder below it, is writable.
   private Bind mount(Path host, String path) {
     Entry.Kind kind = tree.root().find(path).orElseThrow().kind();
     if (kind == Entry.Kind.LINK) {

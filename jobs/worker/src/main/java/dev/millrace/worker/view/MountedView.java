@@ -70,7 +70,7 @@ final class MountedView implements AutoCloseable {
     }
   }
 
-  /// Removes the files of a view that has no subfolders, but keeps the folder for [#next].
+  /// Removes the files of a view that has no subfolders, but keeps the folder for `next`.
   ///
   /// @return false if the folder can't be reused
   boolean clearForReuse() {

@@ -28,16 +28,16 @@ final class ViewMount implements FileTree, AutoCloseable {
 
   /// Exposes a view until it is hidden. The first call creates the mount.
   ///
-  /// @param name the folder's name. If the kernel caches this mount, no other view may have had
-  ///   this name
+  /// @param name the folder's name. If the kernel caches this mount, the name must never have been
+  ///   used for another view
   /// @return the view's folder, or empty if FUSE doesn't work
   Optional<Path> add(String name, View view) {
     if (!mount.ensureMounted()) {
       return Optional.empty();
     }
     views.put(name, view);
-    // The path includes the mount's generation, because sandboxes are reused by path, and a sandbox
-    // that still refers to an earlier mount can't read anything.
+    // The path includes the mount's generation, which changes with each remount. Sandboxes are
+    // reused by path, and a sandbox that still refers to an earlier mount can't read anything.
     return Optional.of(point.path().resolve(name + "." + mount.generation()));
   }
 

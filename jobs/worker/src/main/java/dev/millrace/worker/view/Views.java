@@ -56,7 +56,8 @@ public final class Views implements AutoCloseable {
   private static final int NAME_BYTES = 16;
   private static final long CACHE_BYTES = 24 * ByteUnits.MIB;
 
-  /// Above this size, an input gains more from the kernel's cache than from a reused sandbox.
+  /// A larger input gets a new folder in the mount that the kernel caches. That prevents reusing
+  /// the sandbox, but above this size the cache saves more time.
   private static final long SMALL_INPUT_BYTES = 8 * ByteUnits.MIB;
 
   /// How many jobs without a running command keep their views. The limit evicts jobs whose end was
@@ -288,7 +289,8 @@ public final class Views implements AutoCloseable {
     }
   }
 
-  /// Exposes an input next to its companions, even if the input is also sent on standard input.
+  /// Exposes an input in one folder with its companion files, which belong to the same input group.
+  /// This happens even if the input is also sent on standard input.
   private void addGroup(RunFiles files, boolean unsandboxed, TaskContext context) {
     Map<String, StoredFile> byName = new LinkedHashMap<>();
     List<Map.Entry<String, StoredFile>> group = context.inputGroup();

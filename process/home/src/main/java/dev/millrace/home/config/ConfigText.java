@@ -56,8 +56,9 @@ final class ConfigText {
     return text.toString();
   }
 
-  /// Detects the encoding from the first bytes. This works because the first character is either a
-  /// byte-order mark or ASCII.
+  /// Detects the encoding from the first four bytes. This works because the first character is
+  /// either a byte-order mark or ASCII, whose zero bytes show the width and byte order: `a` is
+  /// `6100` in UTF-16LE, and `00000061` in UTF-32BE.
   private static Charset charset(byte[] bytes) {
     String start = HexFormat.of().formatHex(bytes, 0, Math.min(4, bytes.length));
     if (start.matches("....0000")) {

@@ -11,6 +11,6 @@ import java.util.Optional;
 ///   the monitor was given
 /// @param mostGateways the number of gateways on the machine at which the monitor stops adding more
 public record MonitorConfig(Optional<String> restartCommand, int fewestGateways, int mostGateways) {
-  /// The limit of `mostGateways`.
+  /// The highest value that `mostGateways` can be set to.
   public static final int MAX_GATEWAYS = 16;
 }

@@ -88,7 +88,7 @@ final class JobRestore {
   }
 
   /// Restores a job record without its messages, which may quote an input that has since been
-  /// erased.
+  /// erased. A job that hadn't succeeded when it was backed up is restored as cancelled.
   private void restore(Job job) {
     Job ended =
         job.state() == JobState.SUCCEEDED

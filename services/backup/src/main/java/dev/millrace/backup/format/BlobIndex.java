@@ -20,9 +20,9 @@ import java.util.stream.IntStream;
 /// the packs of an interrupted run.
 ///
 /// Each stored copy of a blob is called a *place*. A blob has several after an interrupted prune,
-/// or if it was copied again. The places are kept in a scratch file, and the heap holds only three
-/// bits for each. Several threads may read and verify concurrently, but everything else must be
-/// done by one thread.
+/// or if it was copied again. The places are kept in an `IdTable` in a scratch file, where each is
+/// identified by a *slot* number. The heap holds only three bits for each. Several threads may read
+/// and verify concurrently, but everything else must be done by one thread.
 public final class BlobIndex implements AutoCloseable {
 
   // The fields of a place.
@@ -235,8 +235,9 @@ public final class BlobIndex implements AutoCloseable {
     return others;
   }
 
-  /// Returns the needed blobs for which a pack must be kept. If a blob has several places, only one
-  /// that hasn't failed counts. If all have failed, all count.
+  /// Returns the needed blobs for which a pack must be kept. A blob that is stored in several packs
+  /// counts for only one of them: the best-ranked pack in which it hasn't failed to read. If all
+  /// its copies have failed, it counts for every pack.
   public synchronized Selection neededOf(Pack pack) {
     int packSlot = packs.slot(pack.id());
     return new Selection(

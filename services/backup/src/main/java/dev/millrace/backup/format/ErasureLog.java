@@ -56,9 +56,10 @@ public final class ErasureLog {
     return inForce(index.repository()).orElseGet(() -> ofNewest(index)).since(foreign(snapshot));
   }
 
-  /// Returns the erasures in effect. In a bucket with object lock, that is the oldest version of
-  /// the log that is still locked. A store can't remove that version, so it can't empty the
-  /// snapshots before their locks expire.
+  /// Returns the erasures that restores must apply, or empty if the log is missing or unreadable.
+  /// In an S3 bucket with object lock, they come from the oldest version of the log that is still
+  /// locked. A store can't remove that version, so it can't use new erasures to make the snapshots'
+  /// files unrestorable before their locks expire.
   static Optional<ErasedList> inForce(Repository repository) {
     return repository
         .target()

@@ -41,7 +41,9 @@ final class IdTable implements AutoCloseable {
   private int capacity;
   private int size;
 
-  /// @param scratch the folder for the file
+  /// Creates a table with room for `expected` ids. It grows when needed.
+  ///
+  /// @param scratch the folder for the memory-mapped file
   IdTable(Path scratch, long expected) {
     this.scratch = scratch;
     this.capacity = Math.toIntExact(16 + expected * 3 / 2);

@@ -126,7 +126,7 @@ final class PackFile {
     return false;
   }
 
-  /// Whether the file that was loaded is intact under the newest key.
+  /// Whether the loaded file's table of contents can be decrypted with the newest key.
   boolean hasNewestKey(Id128 pack, int fileBytes) {
     ciphers.clear();
     ciphers.add(repository.key().packCipher(pack));

@@ -45,7 +45,10 @@ public record Snapshot(
     return summary(target, 0);
   }
 
-  /// @param absentParts how many parts the target is known to lack
+  /// Returns the summary of this snapshot at a target.
+  ///
+  /// @param absentParts how many of the snapshot's pages, rows and chunks the target is known to
+  ///   lack
   SnapshotSummary summary(String target, long absentParts) {
     return new SnapshotSummary(
         id,

@@ -76,8 +76,8 @@ final class RestoredState {
   private void disownTargets(BackupRecords.Restored restored, MasterKeys keys) {
     TargetSecrets source = TargetSecrets.of(restored.source(), keys);
     for (BackupRecords.StoredTarget target : new BackupRecords(catalog).targets()) {
-      // Record this backup as successful, because a snapshot is taken before its own success is
-      // recorded.
+      // Mark the restored backup as this target's last success. The snapshot can't contain that
+      // fact, because it was taken before the backup finished.
       var known =
           target.address().equals(restored.source().target())
                   || source.isSameAs(target.sealed(), keys)

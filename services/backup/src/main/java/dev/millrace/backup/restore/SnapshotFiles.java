@@ -161,8 +161,8 @@ public final class SnapshotFiles implements AutoCloseable {
                 + " is missing some catalog records: try another snapshot or target");
   }
 
-  /// Returns the buckets whose rows can be read. Their rows are stored consecutively, and are
-  /// searched from the end, as in [#bucket].
+  /// Returns the buckets whose rows can be read. Bucket rows are consecutive and come after the
+  /// general records, which may be many, so the pages are searched from the end.
   ///
   /// @param failures receives a message if some buckets may be missing
   public List<Bucket> buckets(Consumer<String> failures) {

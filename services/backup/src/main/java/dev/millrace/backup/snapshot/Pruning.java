@@ -108,7 +108,8 @@ public final class Pruning {
       if (dryRun) {
         return new Outcome(kept, removed, plan.freedBytes(), Optional.empty());
       }
-      // A snapshot that the listing missed must not reappear later without its blobs.
+      // An unsettled snapshot may exist although the listing didn't show it. Delete it now, so that
+      // it can't reappear after its blobs are gone.
       delete(known.unsettled().stream().filter(id -> !ids.contains(id)).toList());
       delete(removed.stream().map(SnapshotSummary::id).toList());
       long writtenBytes = repository.writtenBytes();

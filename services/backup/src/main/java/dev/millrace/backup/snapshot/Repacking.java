@@ -35,6 +35,8 @@ final class Repacking {
   private final List<Pack> moved = new ArrayList<>();
   private long deletedBytes;
 
+  /// Prepares to repack the target that `inspection` has examined.
+  ///
   /// @param newIndex receives the new packs
   Repacking(TargetInspection inspection, IndexWriter newIndex, TaskProgress progress) {
     this.inspection = inspection;

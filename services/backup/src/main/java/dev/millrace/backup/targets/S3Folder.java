@@ -22,8 +22,8 @@ import java.util.function.Supplier;
 /// @param prefix the target's key prefix within the bucket: empty, or ending with a slash
 record S3Folder(BackupTarget target, S3Client client, String bucket, String prefix) {
 
-  /// Some servers list delete markers separately, so sort the entries. Versions from the same
-  /// second keep their order.
+  /// Orders a key's versions and delete markers, which some servers list separately. Versions from
+  /// the same second keep their listed order.
   private static final Comparator<ListedVersion> NEWEST_FIRST =
       Comparator.comparing(ListedVersion::latest)
           .thenComparingLong(ListedVersion::modifiedMillis)

@@ -32,7 +32,8 @@ import java.util.stream.Gatherers;
 /// only new files need a request.
 record S3Locks(S3Folder folder, Clock clock) {
 
-  /// A file that holds the lock expiry time of all files older than itself.
+  /// The name of a file that records the lock expiry time from the last renewal. All backup files
+  /// older than this file are locked until at least that time.
   static final String EXPIRY_FILE = "millrace-locked";
 
   private static final List<String> FILE_PREFIXES =
@@ -150,7 +151,8 @@ record S3Locks(S3Folder folder, Clock clock) {
     return Bytes.copyOf((XmlWriter.time(untilMillis) + "\n").getBytes(UTF_8));
   }
 
-  /// Returns when a snapshot's run finished extending the locks, or else the snapshot's own time.
+  /// Returns the time at which the backup run that wrote a snapshot finished extending the locks.
+  /// If that wasn't recorded, returns the snapshot's own time.
   long endOfRun(long snapshotMillis) {
     return folder.history(EXPIRY_FILE).stream()
         .filter(it -> it.sizeBytes() == note(0).length() && it.modifiedMillis() >= snapshotMillis)

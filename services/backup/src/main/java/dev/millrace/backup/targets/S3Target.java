@@ -165,8 +165,9 @@ final class S3Target implements BackupTarget {
       if (e.code() != ErrorCode.IO_ERROR) {
         throw e;
       }
-      // Readers continue after `IO_ERROR`, and read the marker to find out whether the whole target
-      // is failing.
+      // After an `IO_ERROR`, callers read the marker file to find out whether the whole target is
+      // failing, and otherwise carry on. A failure to read the marker is therefore reported as
+      // `UNAVAILABLE`.
       if (file.equals(MARKER)) {
         throw new MillraceException(ErrorCode.UNAVAILABLE, String.valueOf(e.getMessage()), e);
       }

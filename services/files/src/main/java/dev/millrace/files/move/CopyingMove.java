@@ -32,6 +32,8 @@ final class CopyingMove {
     this.files = parts.guard().files(move.callerWithAllPermissions());
   }
 
+  /// Copies the files to their new names, and then deletes the old ones.
+  ///
   /// @param keys keys that all move to the same bucket
   /// @param updateDependentRecords updates the records that refer to the copied files, such as
   ///   links

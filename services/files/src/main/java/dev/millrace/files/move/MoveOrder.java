@@ -17,7 +17,8 @@ import java.util.Optional;
 /// @param occupied whether any target already had a file when the move started
 /// @param asked how many of `renames` the caller requested. The rest were added to move derived
 ///   results, whose files aren't counted
-/// @param cutoff the cutoff time of the preview that the user confirmed, if there was one
+/// @param cutoff the catalog's sequence number at the time of the preview that the user confirmed,
+///   if there was one
 record MoveOrder(
     String account,
     String address,

@@ -151,6 +151,8 @@ final class MoveStep {
     }
   }
 
+  /// Whether a key counts in the progress shown to the user: it is a file, and belongs to a rename
+  /// that was requested rather than added automatically.
   private boolean countsTowardsProgress(SourceKey key) {
     return key.isFile() && order.renames().indexOf(key.rename()) < order.asked();
   }

@@ -79,7 +79,7 @@ public final class Moves {
     return List.of(MoveOrder.KIND, MoveState.KIND);
   }
 
-  /// The renames of the moves that are under way.
+  /// Returns the renames of the moves that are under way.
   public static List<Renamed> pending(Records records) {
     return records.stream(MoveOrder.KIND, "")
         .flatMap(row -> row.value().renames().stream())
@@ -319,7 +319,7 @@ public final class Moves {
 
   /// Returns the work for the background task [Duty#MOVES]: one action for each move that has made
   /// no progress since the last call. An action stops as soon as a request takes over its move.
-  /// This method also deletes the state of moves that finished more than `RETENTION` ago.
+  /// This method also deletes the state of moves that finished more than `KEEP_FINISHED_STATE` ago.
   public Map<String, Runnable> stalled() {
     Set<Row<MoveState>> before = previousStates;
     previousStates = Set.copyOf(records.all(MoveState.KIND, ""));

@@ -132,7 +132,8 @@ public final class KeepRules {
     }
     Why why = explain(version);
     // Check that the version still exists. An expiry task that read an older download count or rule
-    // has either destroyed it by now, or will fail, so only then is the date reliable.
+    // has either destroyed the version by now, or will fail. The date is therefore reliable if the
+    // version exists after it was computed.
     var _ = catalog.query(new CatalogQuery.GetVersion(ObjectRef.of(version)));
     return why;
   }
@@ -206,7 +207,7 @@ public final class KeepRules {
 
   /// Keeps a version until a given time, which is stored in the version's download count record. A
   /// concurrent expiry that read the old record either fails or has already destroyed the version,
-  /// which the final call to `why` then reports.
+  /// which the final call to `explainRetention` then reports.
   private Why keep(Caller caller, RetentionOperations.KeepVersion request) {
     BucketName bucket = request.bucket();
     ObjectKey key = request.key();
@@ -216,7 +217,8 @@ public final class KeepRules {
       refuseSystem(bucket);
     }
     if (!ruleOf(bucket).byRequests()) {
-      // Downloads don't extend retention in this bucket, so keeping a version overrides the rule.
+      // Downloads don't extend retention in this bucket, so keeping a version overrides the
+      // bucket's rule. That takes the same permission as changing the rule.
       rights.require(caller, Right.DELETE, bucket, "");
     }
     if (request.untilMillis() > clock.currentMillis() + MAX_TIME.toMillis()) {
@@ -255,7 +257,8 @@ public final class KeepRules {
     return ruleOf(bucket, records.get(RULES, bucket.value()));
   }
 
-  /// Fails with NO_SUCH_BUCKET if the bucket does not exist.
+  /// Returns the bucket's keep rule, or one that expires nothing if none is stored for it. Fails
+  /// with NO_SUCH_BUCKET if the bucket does not exist.
   private StoredKeepRule ruleOf(BucketName bucket, Optional<Row<StoredKeepRule>> stored) {
     long id = catalog.query(new CatalogQuery.GetBucket(bucket)).id();
     return bucket.system()

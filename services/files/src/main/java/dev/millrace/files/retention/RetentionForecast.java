@@ -208,6 +208,8 @@ public final class RetentionForecast {
             .toList());
   }
 
+  /// Reports the versions in the planned history `after` that would expire sooner than they do now,
+  /// or be locked. `before` holds the current expiry times.
   private void compare(
       ObjectKey key,
       Map<ObjectRef, Long> before,

@@ -110,6 +110,8 @@ public final class RetentionMoves implements MoveParticipant {
             .map(_ -> "The expiry rule of bucket " + target);
   }
 
+  /// Describes the destination's lifecycle rules that would newly apply to the moved files. A rule
+  /// that already covers the source path in the same bucket is left out.
   private Stream<String> lifecycleRules(Renamed rename) {
     BucketName target = rename.to().bucket();
     return records.get(StoredBucketRules.LIFECYCLES, target.value()).stream()

@@ -49,10 +49,10 @@ final class RetentionRecords {
   /// late.
   static final Kind<Mark> DUE = new Kind<>("due-key", Mark.class, Kind.Access.NONE);
 
-  /// The key is the bucket.
+  /// The surveys in progress, keyed by bucket name.
   static final Kind<Survey> SURVEYS = new Kind<>("keep-survey", Survey.class, Kind.Access.NONE);
 
-  /// The key is `BUCKET/KEY`, NUL, and the version.
+  /// The request counts of versions, keyed by `BUCKET/KEY`, a NUL character and the version id.
   static final Kind<Count> COUNTS = new Kind<>("requests", Count.class, Kind.Access.NONE);
 
   /// One record, with an empty key.

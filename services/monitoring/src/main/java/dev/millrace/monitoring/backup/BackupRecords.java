@@ -182,16 +182,16 @@ public final class BackupRecords {
   /// The key for the kinds of record that exist only once per store, such as the schedule.
   public static final String SINGLETON_KEY = "store";
 
-  /// A target receives all data, so restoring an earlier catalog must not bring back a target that
-  /// was removed.
+  /// The backup targets. A target receives all of the store's data, so this kind has
+  /// `Access.ACCOUNTS`: restoring an earlier catalog must not bring back a target that was removed.
   public static final Kind<StoredTarget> TARGETS =
       new Kind<>("backup-target", StoredTarget.class, Kind.Access.ACCOUNTS);
 
   public static final Kind<BackupSchedule> SCHEDULE =
       new Kind<>("backup-schedule", BackupSchedule.class, Kind.Access.ACCOUNTS);
 
-  /// This record authorises a master to write to a target, so a restore never brings back either
-  /// the record or its garbage hold.
+  /// The running task, and below it the task's garbage hold. The record authorises a master to
+  /// write to a target, so a restore brings back neither.
   public static final Kind<RunningTask> RUNNING =
       new Kind<>("backup-task", RunningTask.class, Kind.Access.GRANTS);
 

@@ -8,8 +8,8 @@ import java.util.function.Consumer;
 /// one disk. A target has several disks if they are mounted at its path in rotation.
 ///
 /// @param lastGoodMillis the time of the newest complete snapshot
-/// @param cleanMillis a time such that the disk holds no data that was deleted from the store
-///   before it
+/// @param cleanMillis data that was deleted from the store before this time is no longer on the
+///   disk
 /// @param readBack the progress of the disk's scheduled verification
 /// @param earlierKey whether a replaced recovery key may still decrypt the disk
 /// @param erasures the [ErasedList#fingerprint] of the erasures applied to the disk; empty before

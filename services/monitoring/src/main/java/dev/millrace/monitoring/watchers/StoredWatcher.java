@@ -37,8 +37,8 @@ record StoredWatcher(
   static final Kind<StoredWatcher> KIND =
       new Kind<>("watcher", StoredWatcher.class, Kind.Access.NONE).since(FeatureFormat.RELEASE_07);
 
-  /// Slightly less than the five minutes between check-ins, so the second report of a problem
-  /// confirms it.
+  /// A watcher is stuck once its problems have lasted this long. It is slightly less than the five
+  /// minutes between check-ins, so a problem counts when it is reported twice in a row.
   private static final Duration STUCK_AFTER = Duration.ofMinutes(4);
 
   /// A watcher counts as offline after missing two check-ins.

@@ -34,7 +34,8 @@ public record WatcherHealth(Records records, Clock clock) {
   /// example, 3 days before it expires.
   private static final int LIFETIME_PER_WARNING = 4;
 
-  /// A network outage can silence every watcher at once. Further alerts are combined into one.
+  /// The maximum number of separate alerts, because a network outage can silence every watcher at
+  /// once. Further alerts are combined into one.
   private static final int MAX_ALERTS = 20;
 
   private static final String ALERT_PREFIX = "watcher/";
@@ -148,8 +149,8 @@ public record WatcherHealth(Records records, Clock clock) {
 
   private static List<Finding> findings(
       StoredWatcher watcher, Set<String> validCredentialIds, long now) {
-    // Someone who tries the command with an ordinary login and stops it has no use for a warning
-    // when that login expires.
+    // Ignore the credential of a watcher that used an ordinary login and has exited. Its user only
+    // tried the command, and needs no warning when that login expires.
     Optional<Lifetime> credential =
         watcher.credential().filter(it -> !(it.session() && watcher.exited()));
     String renew = "log in on that PC with a new token";

@@ -116,7 +116,9 @@ public record WatcherRegistry(
   private StoredWatcher updated(
       Caller caller, Source source, WatcherReport report, Optional<StoredWatcher> before) {
     long now = clock.currentMillis();
-    // A brief problem in the evening and another the next morning don't count as one long problem.
+    // Keep the start time of the problems only if the watcher has kept checking in, or was already
+    // stuck. A brief problem in the evening and another the next morning must not count as one long
+    // problem.
     long problemsSince =
         before
             .filter(it -> it.stuck() || !it.overdue(now))

@@ -45,7 +45,8 @@ public final class Audit implements AutoCloseable {
   /// character takes at most six bytes in JSON.
   private static final int BATCH_CHARS = 8_000;
 
-  /// An entry's overhead for field names, time and count, in units of six-byte characters.
+  /// The overhead of an entry's field names, time and count, expressed as a number of characters
+  /// for comparison with `BATCH_CHARS`.
   private static final int ENTRY_CHARS = 32;
 
   private static final int BATCHES_PER_COMMAND = 16;

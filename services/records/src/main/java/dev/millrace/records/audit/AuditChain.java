@@ -133,8 +133,8 @@ public final class AuditChain {
     List<RecordChange> changes = new ArrayList<>();
     long entries = 0;
     long deleted = ends.deleted;
-    // Skip a missing block only on the way to a later expired one, so that verification still
-    // detects the gap.
+    // A missing block counts as deleted only if a later block has expired too. Otherwise it stays
+    // within the chain's range, so that verification still detects the gap.
     for (long next = deleted + 1; next <= ends.last && changes.size() < STEP_BATCHES; next++) {
       Optional<Row<Block>> block = records.get(Block.KIND, Block.keyOf(next));
       if (block.isPresent()) {

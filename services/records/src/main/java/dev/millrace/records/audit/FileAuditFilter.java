@@ -194,8 +194,8 @@ final class FileAuditFilter {
     otherNames.followOutput(name.path, JobId.parse(job), alias.via);
   }
 
-  /// Records that every folder above the result of a medical recording's analysis reveals its
-  /// statistics, through the list of analyses and the folder's summary files.
+  /// Records that every folder above an analysis result reveals that result's statistics, through
+  /// the folder's list of analyses and its summary files.
   private void noteFigures(String result, long millis) {
     withFolders(result).forEach(path -> analysed.merge(path + "/", millis, Math::min));
   }
@@ -298,7 +298,8 @@ final class FileAuditFilter {
             .map(FileAuditFilter::resultOf));
   }
 
-  /// Whether an entry is the download of an output that a job has made from other inputs.
+  /// Whether an entry is the download of a job output that derives only from inputs other than the
+  /// traced file.
   private boolean readsOtherOutput(String job, AuditEntry entry) {
     Set<String> own = derivedOutputsByJob.get(job);
     return own != null
@@ -324,7 +325,8 @@ final class FileAuditFilter {
         via = Optional.empty();
       }
     }
-    // A download names the job that created its file, and a put creates an unrelated file.
+    // Downloads and puts aren't matched against job output paths. A download's entry identifies the
+    // job that created its file, so it is matched by job, and a put creates an unrelated file.
     if (entry.action().equals(Event.DOWNLOAD) || entry.action().equals("put")) {
       return via;
     }

@@ -26,7 +26,8 @@ final class JobOutputs {
   }
 
   /// Returns the paths of the outputs that derive from these inputs, relative to the job's output.
-  /// Returns empty if any output may derive from them.
+  /// An empty `Optional` means that the outputs can't be narrowed down, so any of them may derive
+  /// from the inputs.
   ///
   /// @param inputs the input versions, written as they are in the audit log
   Optional<List<String>> of(JobId job, Set<String> inputs) {

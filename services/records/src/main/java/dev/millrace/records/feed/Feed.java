@@ -22,6 +22,8 @@ import java.util.stream.Stream;
 /// [FeedEntry#CAPACITY] newer entries. A feed belongs to the bucket's name, so it continues if the
 /// bucket is deleted and recreated. Thread-safe. See decision 121.
 public final class Feed {
+  /// A subscriber's stored position in the feed.
+  ///
   /// @param position the position of the last entry that the subscriber has processed
   /// @param expiresMillis present for a subscriber that lasts only as long as its process
   record Cursor(long position, Optional<Long> expiresMillis) {}

@@ -36,7 +36,8 @@ public final class OriginCatalog implements Catalog {
   }
 
   private boolean hasFeed() {
-    // The masters may be too old for general records.
+    // During an upgrade, the masters may still run a release that can't store the records that
+    // feeds use. No feed exists in that case.
     return Failures.emptyOn(ErrorCode.UNSUPPORTED, () -> anyFeed.get(catalog, Feed::anyIn))
         .orElse(false);
   }

@@ -20,8 +20,9 @@ public interface MoveParticipant {
     return List.of();
   }
 
-  /// Files that the store has derived from the moved files, and moves along regardless of the
-  /// caller's permissions. It is called again for the files that these renames move.
+  /// Returns renames for the files that the store has derived from the moved files. These move
+  /// along regardless of the caller's permissions. The method is then called again with those
+  /// renames, to find files derived from them in turn.
   default Stream<Renamed> derived(Move move) {
     return Stream.empty();
   }
@@ -32,7 +33,8 @@ public interface MoveParticipant {
     return Stream.empty();
   }
 
-  /// Predicts what [#plan] will return when a consequent move is made.
+  /// Predicts what [#plan] will return for a further move that the store will make as a result of
+  /// the current one.
   default List<Effect> predict(Move consequence) {
     return plan(consequence);
   }

@@ -7,6 +7,7 @@ import java.util.Map;
 /// One key that is being moved.
 ///
 /// @param live false for a deleted file
-/// @param copies the new id of each version that received one. It is empty from format 10 on
+/// @param copies maps the id of each version that was moved by copying to the id of its copy. It is
+///   empty from version 10 of the stored data format on, because versions then keep their ids
 public record MovedKey(
     KeyScope from, KeyScope to, boolean live, Map<VersionId, VersionId> copies) {}

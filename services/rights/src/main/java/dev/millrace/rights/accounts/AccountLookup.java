@@ -69,7 +69,8 @@ final class AccountLookup {
     return (name.contains("@") ? byAlias(name) : find(name)).map(Row::value);
   }
 
-  /// The account with this [Account#alias].
+  /// Finds an account by its secondary sign-in key ([Account#alias]): its external identity, or a
+  /// local account's e-mail address.
   Optional<Row<Account>> byAlias(String alias) {
     return records
         .get(Account.Name.ALIAS, alias)
@@ -82,7 +83,8 @@ final class AccountLookup {
   }
 
   /// Returns the account that a request refers to. That must be the caller's own, unless the caller
-  /// is an administrator.
+  /// is an administrator. A caller who uses the administrative token from the node's data directory
+  /// has no account, and must specify `user`.
   ///
   /// @param what the things being requested, in the plural, for the error message
   Row<Account> named(Caller caller, Optional<String> user, String what) {
@@ -125,8 +127,8 @@ final class AccountLookup {
     return records.all(StoredGroup.KIND, "").stream().map(Row::value).toList();
   }
 
-  /// Returns an account as a caller with its current permissions. Empty if it is disabled,
-  /// suspended or removed.
+  /// Builds a `Caller`, the identity and permissions with which requests run, from an account's
+  /// current state. Returns empty if the account is disabled, suspended or removed.
   Optional<Caller> caller(String id, String credential) {
     return withoutShares(id, credential)
         .map(own ->
@@ -138,7 +140,9 @@ final class AccountLookup {
     sharedGrantsOf = grants;
   }
 
-  /// Returns the caller of an active account, without what others have shared with it.
+  /// Builds a `Caller` with the permissions of an account and its groups, but without access to
+  /// what others have shared with it. Returns empty if the account is disabled, suspended or
+  /// removed.
   Optional<Caller> withoutShares(String id, String credential) {
     return records
         .get(Account.KIND, id)

@@ -63,6 +63,11 @@ public final class Accounts {
     }
   }
 
+  /// The key of the token cache, and unrelated to setup links despite its name.
+  ///
+  /// @param confidential whether the token was presented through `authenticateConfidential` or its
+  ///   background equivalent
+  /// @param used whether the request counts as activity that keeps a session alive
   private record SetupLinkState(String token, boolean confidential, boolean used) {}
 
   private final Records records;
@@ -248,7 +253,7 @@ public final class Accounts {
 
   /// Makes this key the root key of an administrator account, which is created if necessary.
   ///
-  /// @param countSignNames whether the secret also becomes the password of an account that has none
+  /// @param signsIn whether the secret also becomes the password of an account that has none
   /// @throws MillraceException INVALID_ARGUMENT; RECORD_EXISTS if an ordinary user has the name or
   ///   the key
   public AccountOperations.User setRoot(String accessKey, String secretKey, boolean signsIn) {

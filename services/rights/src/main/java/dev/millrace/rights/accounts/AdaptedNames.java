@@ -8,7 +8,6 @@ import java.util.Locale;
 import java.util.stream.Stream;
 
 /// Derives valid account and group names from MinIO's names, which may contain any characters.
-/// Pure.
 final class AdaptedNames {
   private static final int STEM_CHARS = 54;
   private static final int DIGEST_CHARS = 8;

@@ -5,9 +5,9 @@ import dev.millrace.records.Records;
 import dev.millrace.wire.crypto.MasterKeys;
 import java.util.List;
 
-/// Warns in `health` if a MinIO default access key exists. The warning is only a reminder, because
-/// a real problem would fail the health probes of a container that was started without its own key.
-/// Thread-safe.
+/// Warns in `health` if a MinIO default access key exists. It is reported as a reminder and not as
+/// a failure, because a failure would make the health probes fail in any container that was started
+/// without a key of its own. Thread-safe.
 ///
 /// @param defaultKey both the key's id and its secret
 public record DefaultKeyHealth(Records records, MasterKeys keys, String defaultKey) {

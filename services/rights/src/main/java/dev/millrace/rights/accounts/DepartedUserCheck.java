@@ -181,8 +181,9 @@ public final class DepartedUserCheck {
             () ->
                 ldap.bySubject(link.subject())
                     .map(LdapDirectory.Found::person)
-                    // Being in no allowed group counts as not found, whereas being disabled is a
-                    // definite result.
+                    // A person in no allowed group counts as missing, so that the check for a wrong
+                    // setting below covers them. A disabled entry is a definite result, and is
+                    // applied immediately.
                     .filter(person -> rules.admits(person) || !person.enabled())
                     .ifPresentOrElse(
                         person -> accounts.syncAccount(link, person, rules),

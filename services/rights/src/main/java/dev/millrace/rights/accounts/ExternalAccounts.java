@@ -72,8 +72,9 @@ record ExternalAccounts(
     return admit(linked(person), rules, address);
   }
 
-  /// Returns the account for a token that a program presents. A stale token, or one issued to a
-  /// client that receives no groups, doesn't change the account.
+  /// Returns the account for a token that a program presents. A token that was issued before the
+  /// account was suspended is rejected. A token without group claims (`thin`) doesn't update the
+  /// account if the account's admission, role or groups depend on such claims.
   Account admitToken(OpenIdPerson presented, GroupRules rules, String address) {
     ExternalPerson person = linked(presented);
     Optional<Account> known = find(person, person.subject()).map(Row::value);
@@ -107,9 +108,9 @@ record ExternalAccounts(
   }
 
   /// Returns the person with the subject that their account is linked to. A provider may identify
-  /// one person by several claims. An account that is linked to another of these is relinked to the
-  /// preferred one, unless that has an account too. Until the cluster has been upgraded, only `sub`
-  /// is used, because older nodes know no other.
+  /// one person by several claims, one of which is preferred. If the account is linked by another
+  /// claim, it is relinked to the preferred one, unless a second account already uses that. Until
+  /// the cluster has been upgraded, only `sub` is used, because older nodes know no other claim.
   private ExternalPerson linked(OpenIdPerson presented) {
     ExternalPerson person = presented.person();
     if (presented.subjects().size() == 1 || !parts.records().inForce(FeatureFormat.MOVES)) {

@@ -16,8 +16,8 @@ import java.util.List;
 import java.util.Optional;
 
 /// Stores each user's latest refresh token from the OpenID provider, and periodically uses it to
-/// find out whether the provider still admits the user. A refresh can suspend an account, but never
-/// keeps one active. Thread-safe.
+/// find out whether the provider still admits the user. A refused refresh can suspend an account,
+/// but a successful one doesn't postpone a suspension. Thread-safe.
 ///
 /// A provider may accept each token only once, so before a gateway uses a token, it claims it by
 /// writing the current time to its record.

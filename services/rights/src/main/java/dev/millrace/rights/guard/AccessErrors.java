@@ -53,7 +53,7 @@ final class AccessErrors {
     }
   }
 
-  /// Censors an error that exists only as text, such as a job's failure message.
+  /// Redacts an error that exists only as text, such as a job's failure message.
   static String withRedactedErrors(String message) {
     return NotFoundErrors.withBucketRemedy(message, LIST_YOURS);
   }

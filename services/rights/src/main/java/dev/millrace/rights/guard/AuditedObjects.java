@@ -27,7 +27,8 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
-/// Writes the calls of the S3 endpoint into the audit log. Thread-safe.
+/// An `ObjectStore` decorator that records the S3 endpoint's changes and downloads in the audit
+/// log. Thread-safe.
 record AuditedObjects(ObjectStore objects, AuditTrail trail, AuditDetailsLookup detailsLookup)
     implements ObjectStore {
   @Override

@@ -118,7 +118,9 @@ record DeltaInputs(
     return keys(input.bucket(), input.prefix()).filter(key -> input.selects(input.bucket(), key));
   }
 
-  /// Returns the log folders that apply to an input, but that the input doesn't select itself.
+  /// Returns the log folders that apply to an input, but that the input doesn't select itself. A
+  /// log applies if the input selects a Parquet file of its table. For example, the input
+  /// `sales/2024/*.parquet` needs `sales/_delta_log/`.
   private Stream<String> logs(PrefixInput input) {
     Stream<String> above =
         DeltaNames.enclosingFolders(input.prefix()).stream()

@@ -64,8 +64,9 @@ final class OwnedJobs implements Jobs {
   }
 
   /// Sets whether the job is trusted, which allows a weaker sandbox. Only an administrator's jobs
-  /// are trusted. A request can give up trust but can't claim it, so a job stays untrusted when an
-  /// administrator repeats it with the options that it had as another account's or a rule's job.
+  /// are trusted. A request can give up trust but can't claim it. For example, when an
+  /// administrator repeats another account's job or a rule's job, the copied options say
+  /// "untrusted", and the new job stays untrusted.
   private JobRequest withTrust(JobRequest request) {
     boolean trusted =
         trail.caller().administrator()

@@ -162,8 +162,8 @@ final class UserJobs implements Jobs {
         input.only());
   }
 
-  /// Checks write permission on the output. If the result is a folder of files, its key may lack
-  /// the trailing `/` that a grant has.
+  /// Checks write permission on the output, and returns its key. If the result is a folder of
+  /// files, the key `out` is treated as `out/`, so that a grant on the folder `out/` covers it.
   private ObjectKey output(Program program, BucketName bucket, ObjectKey key) {
     boolean folder =
         !permissions.may(Right.WRITE, bucket, key.value())
@@ -218,8 +218,8 @@ final class UserJobs implements Jobs {
         page.usage());
   }
 
-  /// All jobs in the explanation belong to this user, because results are reused only for their
-  /// owner.
+  /// Explains one of the user's jobs. Any other job that the explanation mentions also belongs to
+  /// this user, because results are reused only for their owner.
   @Override
   public Explanation explain(JobId id, int mostInputs) {
     return explain(id, 0, mostInputs);

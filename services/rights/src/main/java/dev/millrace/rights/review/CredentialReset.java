@@ -38,9 +38,9 @@ public record CredentialReset(
     handlers.add(AccessOperations.END_CREDENTIALS, (caller, _) -> run(caller));
   }
 
-  /// Revokes the credentials both before and after rotating the master key: before, because the
-  /// rotation can take long, and after, because the stolen token can create new credentials until
-  /// then.
+  /// Revokes the credentials both before and after rotating the master key. The first pass is
+  /// needed because the rotation can take long. The later ones are needed because a stolen token
+  /// can create new credentials until the rotation ends.
   private EndedCredentials run(Caller caller) {
     Map<String, Long> revokedByKind = new TreeMap<>();
     replaceHomeToken.run();

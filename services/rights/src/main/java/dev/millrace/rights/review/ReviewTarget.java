@@ -42,7 +42,7 @@ public record ReviewTarget(BucketName bucket, Optional<String> key, Optional<Str
     return path.isEmpty() || path.endsWith("/");
   }
 
-  /// The prefix that all keys of this place share.
+  /// Returns the prefix that all keys of this file or folder share.
   public String prefix() {
     return key.or(() -> folder).orElseThrow();
   }

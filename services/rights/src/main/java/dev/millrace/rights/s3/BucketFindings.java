@@ -97,7 +97,8 @@ public record BucketFindings(
   }
 
   /// Sums up what the policy's `Allow` statements, or its `Deny` statements if `allows` is false,
-  /// say about a place. Returns empty if they don't affect it, or if it is in a system bucket.
+  /// say about a file or folder. Returns empty if they don't affect it, or if it is in a system
+  /// bucket.
   private static Optional<AccountRule> rule(
       String name, Policy policy, boolean allows, String description, ReviewTarget reviewTarget) {
     Set<Right> rights = new TreeSet<>();

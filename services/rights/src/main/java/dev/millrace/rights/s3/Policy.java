@@ -81,7 +81,7 @@ record Policy(List<Statement> statements) {
               || (action == S3Action.TAG_NEW_OBJECT && pattern.equals(TAG_NEW_OBJECT)));
     }
 
-    /// The actions that this statement may apply to at `place` (a bucket, or a path in it),
+    /// The actions that this statement may apply to at `reviewTarget` (a bucket, or a path in it),
     /// assuming that all its conditions hold.
     Stream<S3Action> actionsAt(ReviewTarget reviewTarget) {
       boolean onBucket =
@@ -137,8 +137,8 @@ record Policy(List<Statement> statements) {
         .filter(it -> !(caller.confidential() && it.onlyWithoutHttps()));
   }
 
-  /// Whether the resources may match an object at `place`. A user name variable is assumed to take
-  /// whichever value gives a match.
+  /// Whether the resources may match an object at `reviewTarget`. A user name variable is assumed
+  /// to take whichever value gives a match.
   static boolean reachesObjects(Choice resources, ReviewTarget reviewTarget) {
     String name = reviewTarget.bucket() + "/" + reviewTarget.prefix();
     if (resources.negated()) {

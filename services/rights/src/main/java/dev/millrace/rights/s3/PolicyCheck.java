@@ -111,8 +111,9 @@ final class PolicyCheck {
   private static boolean reaches(
       Policy.Choice resources, boolean onObjects, Optional<BucketName> bucket) {
     if (resources.negated()) {
-      // Probe with a name that contains a NUL. No real key or bucket has one, so only a pattern
-      // that covers every name can match it.
+      // For `NotResource`, test whether the patterns exclude everything, using a probe name that
+      // contains a NUL. No real key or bucket has one, so only a pattern that covers every name can
+      // match it.
       String probeName = bucket.map(BucketName::value).orElse("\0") + (onObjects ? "/\0" : "");
       return resources.has(
           pattern -> (!onObjects || pattern.endsWith("*")) && Wildcards.match(pattern, probeName));

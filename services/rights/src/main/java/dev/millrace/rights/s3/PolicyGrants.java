@@ -48,6 +48,8 @@ record PolicyGrants(Policy policy) {
         .map(it -> new Grant(bucket.value(), it.getKey(), it.getValue()));
   }
 
+  /// Returns the folder that a resource pattern covers completely, if there is one. With the root
+  /// `lab/`, `lab/*` gives the empty string, `lab/a/*` gives `a/`, and `lab/a*` gives nothing.
   private static Optional<String> folder(String pattern, String root) {
     if (covers(pattern, root)) {
       return Optional.of("");

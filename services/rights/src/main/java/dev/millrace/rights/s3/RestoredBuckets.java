@@ -26,7 +26,7 @@ import java.util.stream.Collectors;
 
 /// Removes the access that bucket policies and ACLs grant in a restored catalog, because it may
 /// have been revoked since the snapshot. Restrictions are kept: `Deny` statements and public access
-/// blocks.
+/// blocks. Files with a public ACL are made private by setting `IgnorePublicAcls` on their bucket.
 public final class RestoredBuckets {
 
   /// The kind of the records that this class changes.

@@ -254,7 +254,9 @@ public final class S3Guard implements S3Access {
   private Millrace forNewBucket(Caller caller, Attempt attempt) {
     requireAccount(caller);
     S3Authorization authorization = authorization(caller, attempt, NO_RULES);
-    // Tools such as rclone create their bucket before each upload, and must be told that it exists.
+    // Tools such as rclone try to create their bucket before each upload. Let a caller with any
+    // permission in an existing bucket through, so that it is told that the bucket exists instead
+    // of being denied.
     if (authorization.hasAnyRight() && rules.exists(attempt.bucket())) {
       return uncheckedBackend(caller);
     }
@@ -319,7 +321,8 @@ public final class S3Guard implements S3Access {
     S3Authorization.Verdict verdict = decide(caller, attempt, rulesOf(attempt.bucket()));
     Caller refreshedCaller = caller;
     if (verdict == S3Authorization.Verdict.DENIED) {
-      // The caller may have just made the bucket, or changed its policy, at another gateway.
+      // Decide again without caches, because the caller may have just created the bucket, or
+      // changed its policy, at another gateway.
       refreshedCaller = caller.signedIn() ? accounts.latestWithAccessKey(caller) : caller;
       verdict = decide(refreshedCaller, attempt, rules.latest(attempt.bucket()));
     }

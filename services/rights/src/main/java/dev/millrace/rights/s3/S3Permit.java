@@ -175,7 +175,8 @@ final class S3Permit implements Millrace {
         return onBucket(bucket, GET_LIFECYCLE_CONFIGURATION).bucketRules().lifecycle(bucket);
       }
 
-      // The response to a put or a get says when the object expires.
+      // Reading or writing an object is enough here, because the response to a get or a put says
+      // when the object expires.
       @Override
       public List<LifecycleRule> recentLifecycle(BucketName bucket) {
         return onBucket(bucket, GET_OBJECT, PUT_OBJECT).bucketRules().recentLifecycle(bucket);

@@ -179,6 +179,7 @@ public final class CatalogCore {
     };
   }
 
+  /// Refuses a command from a balancer that is no longer the primary, and counts it.
   private static Outcome refuseStale(long epoch, Overlay overlay) {
     Rows.Counter count = Rows.Counter.STALE_COMMANDS;
     overlay.put(Table.META, count.key(), Keys.number(new Rows(overlay).last(count) + 1));

@@ -29,15 +29,14 @@ import java.util.OptionalLong;
 /// in order, all with the same timestamp.
 public final class EntryCodec {
   /// The newest feature format (version of the stored data) that this release knows. A cluster
-  /// writes the format that is in force for it, which is older until its upgrade is finished: see
-  /// [CatalogCore#format].
+  /// keeps writing an older format until its upgrade is finished: see [CatalogCore#format].
   public static final int FORMAT = FeatureFormat.newest();
 
   private EntryCodec() {}
 
-  /// Returns the format that must be in force before a cluster's log accepts a command, because a
-  /// master that doesn't know the command would stop at it. No cluster has a format older than
-  /// [FeatureFormat#IDS].
+  /// Returns the lowest feature format that a cluster must be using before its log accepts a
+  /// command. A master from an older release would stop at a command that it doesn't know. No
+  /// cluster has a format older than [FeatureFormat#IDS].
   public static int formatOf(CatalogCommand<?> command) {
     if (command instanceof CatalogCommand.CreateBucket(_, StoragePolicy.Erasure _)
         || command instanceof CatalogCommand.SetBucketPolicy(_, StoragePolicy.Erasure _, _)) {

@@ -196,7 +196,8 @@ final class JobDecider {
       records.add(new CatalogRecord.JobSet(job.running()));
     }
     recordHistory(job, command.history());
-    // This comes last, after all of this command's chunk references have been counted.
+    // Offers the chunks of the ignored results for deletion. This comes last, after all of this
+    // command's chunk references have been counted.
     records.add(new CatalogRecord.ChunksOffered(offered));
     return Done.DONE;
   }
@@ -228,7 +229,8 @@ final class JobDecider {
         decider.addVersion(
             bucket, job.spec().outputKey(), publish.versionId(), timeMillis, publish.stored());
     List<String> notes = checkOverwrites(job, first, publish.notes());
-    // The result already refers to its chunks, so releasing the tasks never drops them to zero.
+    // The new version already references the result's chunks, so releasing the tasks can't drop
+    // their reference counts to zero.
     records.add(new CatalogRecord.JobReleased(job.id()));
     records.add(
         new CatalogRecord.JobSet(

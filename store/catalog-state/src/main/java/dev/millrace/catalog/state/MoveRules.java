@@ -116,9 +116,9 @@ final class MoveRules {
     }
     List<ObjectVersion> versionsToKeepOnTop =
         !live && file.isPresent() ? history(target, key.to()) : List.of();
-    // A key has at most one null version (one written without versioning). A moved version can stay
-    // null only if the destination has none, and won't get one as the delete marker of the replaced
-    // file.
+    // A key has at most one null version (one written without versioning). A moved version can
+    // therefore stay null only if the destination has no null version, and won't get one. It would
+    // get one if the replaced file's delete marker were stored as the null version.
     boolean mayBeNull =
         atDestination
                 .flatMap(_ -> state.find(target, key.to(), Optional.of(VersionId.NULL)))

@@ -34,7 +34,7 @@ final class ObjectRules {
     this.lockCheckMillis = lockCheckMillis;
   }
 
-  /// Decides a command, and returns its result.
+  /// Validates a command, appends its change to the state's records, and returns its result.
   Object decide(ObjectCommand<?> command) {
     return switch (command) {
       case ObjectCommand.MakeBucket make ->

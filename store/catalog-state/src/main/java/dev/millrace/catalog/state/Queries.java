@@ -195,6 +195,8 @@ public final class Queries {
     return jobs.stream().filter(rows::inUse).collect(Collectors.toUnmodifiableSet());
   }
 
+  /// Returns the first current file that a job produced. The page is marked as the last one only if
+  /// there is no other such file.
   private Page<StoredVersion> fileOf(JobId job) {
     List<StoredVersion> found = new ArrayList<>();
     try (CatalogView.RowCursor cursor = rows.view().range(Table.DESCENDANTS, Keys.job(job))) {
@@ -276,6 +278,9 @@ public final class Queries {
     return true;
   }
 
+  /// Returns a page of the versions that have an ACL. When the scan limit is reached, the page ends
+  /// with the last version examined, even if that has no ACL, so that the next page can continue
+  /// after it.
   private Page<StoredVersion> withAcls(CatalogQuery.FindAcls query) {
     Bucket bucket = rows.requireBucket(query.bucket());
     byte[] range = Keys.object(bucket.id(), query.prefix().getBytes(StandardCharsets.UTF_8));

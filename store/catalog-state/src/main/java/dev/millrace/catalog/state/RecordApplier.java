@@ -218,8 +218,8 @@ final class RecordApplier {
         });
   }
 
-  /// Indexes the next batch of jobs from before format 9, and records those of their sources that
-  /// still exist.
+  /// Adds the next batch of jobs from before data format 9 to the job index. It also records each
+  /// job's sources (the stored files that it read) that still exist.
   void indexJobs() {
     for (Job job : JobIndex.extend(tables)) {
       keepSources(
@@ -239,8 +239,8 @@ final class RecordApplier {
     producers(sources).forEach(job -> addDescendant(job, id.value()));
   }
 
-  /// Sources that are added to a job later keep their producing jobs' records alive, just as the
-  /// original sources do.
+  /// If a change adds sources (files that were read) to an existing job, keeps the records of the
+  /// jobs that produced those files, as `keepSources` does for the original sources.
   private void keepProducers(RecordChange change) {
     if (tracksAddedSources
         && change.kind().equals(SourceRecords.OF_JOB)

@@ -8,9 +8,9 @@ import java.util.HashSet;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/// Exports the rows from which [RowImport] rebuilds the catalog on other machines. These are all
-/// rows of every table and kind, except those that can be derived from others and those that
-/// describe the current machines. Its methods may run concurrently if the view allows that.
+/// Exports the rows from which [RowImport] rebuilds the catalog on other machines. It exports all
+/// rows except those that can be derived from others and those that describe the current machines.
+/// Its methods may run concurrently if the view allows that.
 public final class RowExport {
 
   /// The tables that can be derived from the versions and the jobs.

@@ -150,8 +150,8 @@ final class Rows {
       }
     }
     try (CatalogView.RowCursor versions = view.rows(Table.VERSION_IDS)) {
-      // Cursors only go forward, so the last row is found by bisection. A later row exists only if
-      // the clock was set back.
+      // Cursors only go forward, so the highest version id is found by bisection. An id later than
+      // the last entry's time exists only if the clock was set back.
       long low = last.high();
       long high = isAnyFrom(versions, low + 1) ? Long.MAX_VALUE : low + 1;
       while (high - low > 1) {

@@ -90,7 +90,8 @@ final class Sessions {
     return Optional.of(session);
   }
 
-  /// Drops the sessions that began when no more than `sessions` had been opened.
+  /// Drops the sessions that began when no more than `sessions` sessions had been opened. That
+  /// count is the upper half of a session's id.
   private void drop(long sessions) {
     loadedSessions.keySet().removeIf(id -> id.high() <= sessions);
     List<byte[]> dropped = new ArrayList<>();

@@ -23,7 +23,8 @@ final class UsageTotals {
     this.stored = new QuotaRecords(get -> RecordRows.get(tables, get));
   }
 
-  /// Adds a change to a scope's total, and to that of the account that created the scope.
+  /// Adds a change to a scope's total. If the scope is a bucket whose quota lists the account that
+  /// created it, the change is added to that account's total too.
   void add(QuotaScope scope, StorageUse change) {
     totals.put(scope, use(scope).plus(change));
     quota(scope).maker().ifPresent(creator -> totals.put(creator, use(creator).plus(change)));

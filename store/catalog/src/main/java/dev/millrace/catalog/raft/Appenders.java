@@ -21,7 +21,8 @@ final class Appenders {
     return appender;
   }
 
-  /// Tells a follower soon that an entry is committed.
+  /// Tells a follower that an entry is committed, without waiting for the next entry or heartbeat
+  /// to carry that news. Does nothing if no appender has been created for the follower.
   void announceCommit(NodeId follower, long index) {
     Appender appender = latest.get(follower);
     if (appender != null) {

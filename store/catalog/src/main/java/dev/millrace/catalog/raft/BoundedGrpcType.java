@@ -9,7 +9,8 @@ import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppender;
 
-/// Ratis' gRPC transport, modified to use Millrace's [Appender]. The wire protocol is unchanged.
+/// Ratis' gRPC transport, modified to use Millrace's [Appender], which sends checkpoints in bounded
+/// memory. The wire protocol is unchanged.
 ///
 /// The class and its constructor are public because Ratis instantiates it by name.
 public final class BoundedGrpcType implements RpcType {

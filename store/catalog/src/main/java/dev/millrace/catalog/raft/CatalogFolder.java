@@ -15,9 +15,9 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /// Reads and changes which cluster and which history a catalog's folder on disk belongs to. Each
-/// restore or rebuild starts a new history of the catalog's Raft log, called a *life*. Lives are
-/// numbered in increasing order, and a [Lineage] identifies one. Unless stated otherwise, no
-/// process may have the folder open.
+/// restore or rebuild starts a new history of the catalog's Raft log. A [Lineage] identifies a
+/// history by a log id and a generation number (its `life`), which increases with each new history.
+/// Unless stated otherwise, no process may have the folder open.
 public final class CatalogFolder {
   /// The highest storage format version that this release supports.
   public static final int FORMAT = EntryCodec.FORMAT;
@@ -33,11 +33,11 @@ public final class CatalogFolder {
         .flatMap(identity -> identity.map(FolderIdentity::lineage));
   }
 
-  /// Sets the catalog's life number, which takes effect when it is next opened. Does nothing if
-  /// [#lineage] is empty.
+  /// Sets the catalog's generation number, which takes effect when it is next opened. Does nothing
+  /// if [#lineage] is empty.
   ///
-  /// @param life must be higher than the life of every other catalog or catalog copy in this node's
-  ///   data directory
+  /// @param life the generation number. It must be higher than that of every other catalog or
+  ///   catalog copy in this node's data directory
   /// @throws MillraceException HOME_VERSION, IO_ERROR, DISK_FULL
   public static void beginLife(Path folder, long life) {
     if (lineage(folder).isPresent()) {
@@ -45,15 +45,15 @@ public final class CatalogFolder {
     }
   }
 
-  /// Returns the cluster that a catalog belongs to, or will belong to once it founds one. The
-  /// catalog may be open.
+  /// Returns the cluster that a catalog belongs to, or the id that a cluster created from this
+  /// catalog would get. The catalog may be open.
   ///
   /// @throws MillraceException CORRUPT_CATALOG, HOME_VERSION, IO_ERROR
   public static ClusterId cluster(Path folder) {
     return new ClusterId(MasterFolder.identity(folder).cluster());
   }
 
-  /// Founds a cluster by making a standalone node's catalog, or a freshly restored one, its only
+  /// Creates a cluster by making a standalone node's catalog, or a freshly restored one, its only
   /// Raft voter. The catalog keeps its data and lineage. Does nothing if the folder already belongs
   /// to a master.
   ///
@@ -71,7 +71,7 @@ public final class CatalogFolder {
   /// Makes a master the only voter, in a new lineage. It keeps every entry in its log, because any
   /// of them may have been acknowledged. Entries that only the other masters had are lost.
   ///
-  /// @return the new life number
+  /// @return the new generation number
   /// @throws MillraceException PRECONDITION_FAILED if the folder doesn't belong to a master, or for
   ///   the same reasons as [RaftCatalog#open]
   public static long recoverAlone(CatalogConfig config) {

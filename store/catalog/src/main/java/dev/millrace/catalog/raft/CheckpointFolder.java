@@ -48,7 +48,8 @@ final class CheckpointFolder implements StateMachineStorage {
     this.incoming = this.folder.resolveSibling("incoming");
   }
 
-  /// Keeps older checkpoints that a follower may be receiving.
+  /// Keeps the older checkpoints that a follower may still be receiving, which are those beyond the
+  /// supplied index.
   ///
   /// @param index supplies the last index that all responsive followers have
   void pinAbove(LongSupplier index) {

@@ -34,7 +34,7 @@ import java.util.zip.CRC32C;
 /// crc32c  8 hex digits        covers all previous lines
 /// ```
 ///
-/// @param life numbers the log's history, and increases with each restore or rebuild
+/// @param life the catalog's generation number, which increases with each restore or rebuild
 /// @param incarnation increases whenever this master starts over with a different log; 0 outside a
 ///   cluster
 record FolderIdentity(

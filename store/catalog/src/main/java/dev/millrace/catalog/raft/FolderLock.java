@@ -18,6 +18,8 @@ final class FolderLock implements AutoCloseable {
     this.lock = lock;
   }
 
+  /// Locks a folder, creating it if necessary.
+  ///
   /// @throws MillraceException HOME_IN_USE, IO_ERROR, DISK_FULL
   static FolderLock take(Path folder) {
     Path file = folder.resolve("lock");

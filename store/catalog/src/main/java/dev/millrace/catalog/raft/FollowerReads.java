@@ -39,6 +39,8 @@ final class FollowerReads {
     this.masterPeers = masterPeers;
   }
 
+  /// Serves a query from this master's replica, once it has applied the leader's read index.
+  ///
   /// @param timeout the timeout for one call between masters
   <R> R query(CatalogQuery<R> query, ReadBarrier barrier, Duration timeout) {
     Replica replica = membership.replica().orElseThrow(MasterPeers::notLeader);

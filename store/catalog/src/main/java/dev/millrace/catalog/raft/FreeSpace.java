@@ -59,6 +59,8 @@ final class FreeSpace {
   private final AtomicLong freeBytes = new AtomicLong(Long.MAX_VALUE);
   private final AtomicLong bytesUntilNextMeasurement = new AtomicLong();
 
+  /// Measures the free space of the disk that holds `folder`.
+  ///
   /// @param reserveBytes the space to keep free, or [CatalogConfig#DEFAULT_FREE_RESERVE]
   /// @param unflushedBytes supplies the amount of table data that is only in memory and has yet to
   ///   be written

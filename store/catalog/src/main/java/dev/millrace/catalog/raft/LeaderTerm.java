@@ -84,6 +84,8 @@ final class LeaderTerm implements LeadershipTerm, CatalogMaster {
     return !closed && replica.leadingTerm().equals(OptionalLong.of(number));
   }
 
+  /// Fails if this master no longer leads in this term, and closes the term.
+  ///
   /// @throws MillraceException NOT_LEADER
   void requireStillLeader() {
     if (!isCurrent()) {

@@ -44,6 +44,8 @@ final class LogExaminer {
   private long lastIndex = -1;
   private long lastTerm = 0;
 
+  /// Creates an examiner for one log.
+  ///
   /// @param folder the folder `current`, in which Ratis keeps the log
   LogExaminer(Path folder) {
     this.folder = folder;

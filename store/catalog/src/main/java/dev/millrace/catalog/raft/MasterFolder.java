@@ -36,6 +36,8 @@ final class MasterFolder {
     this.layout = new FolderLayout(config.withRecordedVoters());
   }
 
+  /// Reads a folder's identity.
+  ///
   /// @throws MillraceException CORRUPT_CATALOG if the identity file is damaged or missing
   static FolderIdentity identity(Path folder) {
     return FolderIdentity.read(folder)

@@ -450,8 +450,8 @@ public final class RaftCatalog implements Catalog, CatalogMaster, CatalogBackup 
   /// Reads the raw rows, in the same state that [#query] sees. Intended for checks and tools.
   public <R> R read(Function<CatalogView, R> reader) {
     State.Running running = requireRunning();
-    // No barrier is needed with a single voter, which alone acknowledges commands, and only after
-    // executing them here. With several voters, the caller needs a read barrier first.
+    // No read barrier is needed with a single voter: only this node acknowledges commands, and it
+    // does so after executing them. With several voters, the caller needs a read barrier first.
     return running.division().tables().read(reader);
   }
 
@@ -519,8 +519,8 @@ public final class RaftCatalog implements Catalog, CatalogMaster, CatalogBackup 
     }
   }
 
-  /// Whether the reserve file must be allocated on closing. This is unnecessary if the catalog was
-  /// only read, unless opening it used the reserve.
+  /// Whether the reserve file, which holds disk space for emergencies, must be allocated on
+  /// closing. This is unnecessary if the catalog was only read, unless opening it used the reserve.
   private boolean reserveIsDue() {
     return executedBytes.get() > 0 || space.reserveReleased();
   }

@@ -40,8 +40,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// A master's running replica of the catalog. It wraps the state and controls of the Ratis (Raft)
-/// server in Millrace's own types. Its *seat* is this master's identity as a voter in the Raft
-/// group. Thread-safe.
+/// server in Millrace's own types. Thread-safe.
 final class Replica implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Replica.class);
 
@@ -155,7 +154,7 @@ final class Replica implements AutoCloseable {
     return Optional.ofNullable(info.getLeaderId()).map(id -> MasterId.parse(id.toString()));
   }
 
-  /// The entries that this replica knows to be committed.
+  /// Returns the entries that this replica knows to be committed, as ranges of consecutive entries.
   List<Run> committed() {
     return history.runs();
   }

@@ -54,8 +54,9 @@ record SlowLeaderDetector(
     try {
       MasterPeers.await("the hand-over", replica.handOver(successor.get().id()), replica.timeout());
     } catch (MillraceException _) {
-      // Ratis refuses a handover before the term's first commit. Simply stepping down is only the
-      // fallback, because this master would be the first to stand again.
+      // Ratis refuses a handover before the term's first commit, so step down instead. That is only
+      // the fallback, because after stepping down this master would be the first to stand for
+      // election again.
       if (replica.isElected()) {
         MasterPeers.await("stepping down", replica.stepDown(), replica.timeout());
       }

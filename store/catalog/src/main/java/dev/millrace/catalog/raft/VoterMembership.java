@@ -104,7 +104,8 @@ final class VoterMembership implements AutoCloseable {
             delay);
   }
 
-  /// Whether the replica has neither been retired nor found to have diverged.
+  /// Whether the replica is usable: its replacement hasn't been requested, and it hasn't been found
+  /// to have diverged.
   boolean isFit() {
     return unfitReason == null && !isDiverged();
   }

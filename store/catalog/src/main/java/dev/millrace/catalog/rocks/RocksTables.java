@@ -56,14 +56,15 @@ import org.rocksdb.WriteOptions;
 
 /// Stores the catalog's tables as RocksDB column families. See decision 10.
 ///
-/// RocksDB's write-ahead log is disabled, because the Raft log serves that purpose. The files on
-/// disk therefore hold the state after some earlier entry, together with that entry's index. Atomic
-/// flushes keep all column families consistent, and the later entries are replayed from the Raft
-/// log.
+/// RocksDB's write-ahead log is disabled, because the Raft log serves that purpose. Recent changes
+/// exist only in memory until they are flushed, so the files on disk lag behind the log. Each flush
+/// is atomic across all column families and includes the index of the last applied entry. After a
+/// crash, the entries after that index are replayed from the Raft log.
 ///
 /// Opening an existing database creates no column families, and tolerates an unknown one if it is
 /// empty. A missing table reads as empty, and is created by its first write. Releases with
-/// different tables can therefore open the same database until a newer feature format is in force.
+/// different tables can therefore open the same database, until the cluster is upgraded to a data
+/// format that the older release doesn't know.
 ///
 /// Only one thread may call [#write] and the other `CatalogTables` methods, but any thread may call
 /// [#read]. Reads verify each block's checksum, so damaged data causes CORRUPT_CATALOG and is never
@@ -72,9 +73,9 @@ public final class RocksTables implements CatalogTables, AutoCloseable {
   /// The memory for unflushed changes, across all tables.
   private static final long WRITE_BUFFER_BYTES = 64 * ByteUnits.MIB;
 
-  /// The number of a table's flushed files that are compacted together. With half as many files and
-  /// half the write buffer, compaction used 13% of the CPU on a node that stored small objects;
-  /// with these settings it uses 1%.
+  /// The number of a table's flushed files that triggers a compaction. On a node that stored small
+  /// objects, compaction used 1% of the CPU with this value and `WRITE_BUFFER_BYTES`, and 13% with
+  /// both halved.
   private static final int FILES_MERGED = 8;
 
   /// The size of the block cache that all tables share. A page of a delimited listing reads one

@@ -55,7 +55,7 @@ public final class AlertNotifier {
   private @Nullable Map<String, String> reportedAlerts;
   private boolean failing;
 
-  /// Whether `told` has changes that the catalog lacks.
+  /// Whether `reportedAlerts` has changes that the catalog lacks.
   private boolean unsaved;
 
   /// @param computeActiveAlerts computes the active alerts, given the alerts that have already been

@@ -76,6 +76,8 @@ public enum WebhookFormat {
     };
   }
 
+  /// Replaces the `<` that would begin a mention or a link, as in `<!channel>`, `<@user>` or
+  /// `<https://…|text>`, with a similar character.
   private static String withoutMentions(String line) {
     return line.replaceAll("<(?=[!@#]|\\w+[:/])", "‹");
   }

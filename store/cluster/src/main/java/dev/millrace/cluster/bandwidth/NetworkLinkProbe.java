@@ -39,8 +39,9 @@ import org.slf4j.LoggerFactory;
 /// requests take long although there is little traffic. It then downloads from two other machines
 /// at once, and uploads to them. A link that is extremely slow is said to *crawl*.
 ///
-/// A saturated link is not slow, so all traffic on the link counts. An overloaded machine is not
-/// slow either: it also delays empty calls, and such a measurement is ignored.
+/// A link that is merely saturated must not be reported, so the measured rate includes the traffic
+/// of all programs. Nor must an overloaded machine: overload also delays empty calls, and such a
+/// measurement is ignored.
 ///
 /// Either end can slow a transfer down, so the node asks its peers to measure their side (a
 /// cross-check) before it reports itself. For example, if A and B can each upload only 1 Mbit/s, C
@@ -189,8 +190,9 @@ public final class NetworkLinkProbe {
         : rate;
   }
 
-  /// Returns the measured rate in bytes per second if the network was the bottleneck. Otherwise,
-  /// the link is assumed to be no slower than before.
+  /// Returns the measured rate in bytes per second if the network was the bottleneck. Otherwise
+  /// returns `NOT_SLOW`, except that a link which was crawling and still measures that slow keeps
+  /// its previous rate.
   private long networkRate(Result result) {
     long rate = result.bytesPerSecond();
     List<Timing> all = result.timings().stream().filter(it -> !isCrawling(it.peer())).toList();

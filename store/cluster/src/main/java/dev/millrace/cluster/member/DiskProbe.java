@@ -77,8 +77,8 @@ public final class DiskProbe {
         : known;
   }
 
-  /// Whether a probe of the node's data directory has been blocked for at least `HUNG`, and still
-  /// is.
+  /// Whether a probe of the node's data directory has been blocked for at least `HUNG_AFTER`, and
+  /// still is.
   public boolean homeHangs() {
     Running now = running;
     return now != null

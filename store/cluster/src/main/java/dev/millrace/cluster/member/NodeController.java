@@ -84,7 +84,7 @@ public final class NodeController
   @GuardedBy("this")
   private long revision;
 
-  /// The last write failed, but may have been executed.
+  /// Whether the last write failed in a way that leaves open whether it was executed.
   @GuardedBy("this")
   private boolean inDoubt;
 
@@ -157,8 +157,8 @@ public final class NodeController
   private synchronized Registry change(UnaryOperator<Registry> rule) {
     publishIfChanged(callCatalog(() -> term.catalog().query(new CatalogQuery.GetRegistry())));
     Registry changed = rule.apply(registry);
-    // Write even an unchanged registry if the last write is in doubt: the new revision stops that
-    // write from being executed later.
+    // Write even an unchanged registry if the last write's outcome is unknown: the new revision
+    // stops that write from being executed later.
     if (inDoubt || !changed.equals(registry)) {
       CatalogCommand.SetRegistry command =
           new CatalogCommand.SetRegistry(revision, encode(changed, revision + 1));

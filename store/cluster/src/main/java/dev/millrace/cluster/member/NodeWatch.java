@@ -329,6 +329,8 @@ final class NodeWatch implements Registration {
         open.stream().filter(node -> localProblems(node).homeHangs()).collect(Collectors.toSet()));
   }
 
+  /// Whether more than half of the storage nodes were lost at about the same time, which suggests a
+  /// network or power failure.
   synchronized boolean networkFault() {
     return table.vanishedTogether(
         map().with(Role.STORAGE).stream()

@@ -47,6 +47,8 @@ final class Census {
   private final ReentrantLock countLock = new ReentrantLock();
   private volatile long pauseEndNanos;
 
+  /// Creates a census that counts nothing until `step` is called.
+  ///
   /// @param onUnreferenced receives each volume's unreferenced chunks
   Census(
       Catalog catalog,

@@ -8,13 +8,13 @@ import java.util.Map;
 import java.util.Optional;
 
 /// The result of a volume's census, which compares the chunks that its nodes hold with those that
-/// the catalog references. It stays valid while chunks are added, because every write must reach
-/// all members.
+/// the catalog references. It stays valid while chunks are added, because a write succeeds only if
+/// it reaches every node that stores the volume.
 ///
 /// @param epoch the volume's epoch when it was counted
 /// @param fingerprint the [RedundancyDemand#fingerprint] from before the count, used to notice that
-///   the volume's versions have changed
-/// @param named the number of chunks that versions and jobs reference
+///   the file versions with chunks in the volume have changed
+/// @param named the number of chunks that file versions and jobs reference
 /// @param unreadableCount the number of referenced chunks for which the responding nodes have no
 ///   good copy, or too few shards
 /// @param settled whether the volume's nodes accept no more writes to it, and it has no chunk that

@@ -75,6 +75,8 @@ final class RedundancyCount {
   private long unconverted;
   private boolean unknown;
 
+  /// Starts a count.
+  ///
   /// @param masterDomains the number of failure domains that have a voting master that isn't lost
   RedundancyCount(
       StorageHosts hosts, int masterDomains, Function<VolumeId, Optional<VolumeStatus>> lookUp) {

@@ -60,6 +60,9 @@ final class RepairPlanner {
     active.forEach(this::reserve);
   }
 
+  /// Decides which moves to start now, and which must wait. If no volume needs a move and none is
+  /// running, it may plan one that rebalances disk use.
+  ///
   /// @param volumes the volumes to plan for, none of which has work in progress
   Plan plan(List<VolumeStatus> volumes) {
     List<VolumeMove> start = new ArrayList<>();
@@ -120,8 +123,9 @@ final class RepairPlanner {
     return host.roomBytes() - reservedBytes.getOrDefault(host.id(), 0L);
   }
 
-  /// Whether a volume can have all its copies without the given node, now or after a move. Reserves
-  /// the space for that move.
+  /// Whether a volume could still have all its copies if `node` were removed, either as it is or
+  /// after being copied elsewhere. Reserves the space for that copy, so that later calls take it
+  /// into account.
   boolean tryReserveWithout(VolumeStatus status, NodeId node) {
     if (status.row().striped()) {
       Optional<StorageHost> successor = stripes.successor(status.row(), node);

@@ -96,8 +96,8 @@ final class Repairs {
       networkFault = !networkFault;
       volumeTable.touchAll();
     }
-    // Read the hosts second, so that they include the inventories that any finished work has
-    // refreshed.
+    // Read the hosts after the volumes, so that the snapshot includes the inventories that any
+    // finished work has refreshed.
     List<VolumeStatus> idle = takeIdle();
     StorageHosts hosts = storage.hosts();
     List<VolumeStatus> plannable = new ArrayList<>();
@@ -147,7 +147,7 @@ final class Repairs {
       if (isBackingOff(status.id())) {
         worklist.defer(status.id());
       } else if (!volumeTable.isClaimed(status.id())) {
-        // Work that has just ended may have changed the facts.
+        // Look up the status again, because work that has just ended may have changed it.
         idle.add(volumeTable.find(status.id()).orElse(status));
       }
     }

@@ -12,8 +12,13 @@ import dev.millrace.wire.volume.Inventory;
 import java.util.List;
 import java.util.Optional;
 
-/// A snapshot of one storage node, used for placing and repairing volumes.
+/// A snapshot of one storage node, used for placing and repairing volumes (groups of chunks that
+/// are stored together).
 ///
+/// @param member the node's entry in the cluster's membership. Its *liveness* says whether the node
+///   is running, and its *standing* whether it is in service or being drained
+/// @param presence how far the node can be relied on, judging by its liveness and its responses to
+///   the leader's requests
 /// @param inventory the node's disks and volumes, or empty while it isn't responding
 record StorageHost(Member member, Presence presence, Optional<Inventory> inventory) {
   /// How far a node can be relied on, from best to worst.
@@ -21,12 +26,13 @@ record StorageHost(Member member, Presence presence, Optional<Inventory> invento
     READY,
     /// The node is briefly unresponsive or failing. Writers prefer other nodes, or wait for it.
     DOUBTFUL,
-    /// The node has been unavailable for longer. Its volumes are closed, and writes continue
-    /// without it.
+    /// The node has been unavailable for longer than writers wait, but isn't considered lost. Its
+    /// volumes are closed, and writes continue without it.
     AWAY,
-    /// The node is lost, but may return. Its copies don't count, but aren't replaced yet.
+    /// The node has stopped responding altogether, but may return. Its copies no longer count as
+    /// available, but aren't replaced yet.
     LOST,
-    /// The node isn't expected back, and its copies are being replaced.
+    /// The node is lost and isn't expected back, so its copies are being replaced.
     GONE
   }
 
@@ -66,7 +72,9 @@ record StorageHost(Member member, Presence presence, Optional<Inventory> invento
     return holding(volume).filter(held -> !held.writable()).isPresent();
   }
 
-  /// Returns what the node holds for a volume: a full copy, or the shards for its position.
+  /// Returns what the node holds of a volume. That is a full copy if the volume is replicated. If
+  /// it is erasure-coded, it is the shards that the volume's member list assigns to this node, so a
+  /// node that isn't a member holds nothing.
   Optional<Inventory.Holding> holding(Volume row) {
     return row.striped() && !row.members().contains(id())
         ? Optional.empty()

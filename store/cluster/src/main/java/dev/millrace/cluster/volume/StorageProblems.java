@@ -226,8 +226,9 @@ final class StorageProblems {
             true));
   }
 
-  /// Warns if there are too few failure domains for three copies. The target of `auto` drops when
-  /// nodes are removed, so the ledger wouldn't show anything as missing.
+  /// Warns if there are too few failure domains for three copies. The ledger can't report this: the
+  /// `auto` storage policy lowers its target number of copies when nodes are removed, so no copy
+  /// appears to be missing.
   private static Optional<Problem> fewDomains(StorageHosts hosts) {
     int copies = hosts.target(StoragePolicy.AUTO);
     if (copies == StoragePolicy.AUTO.members()) {

@@ -198,7 +198,7 @@ final class StripePlanner {
         0, partBytes(next) - hosts.holding(part).map(Inventory.Holding::bytes).orElse(0L));
   }
 
-  /// Estimates how many bytes each member would hold under the given row's policy.
+  /// Estimates how many bytes each member would hold under the policy of `next`.
   long partBytes(Volume next) {
     long whole = 0;
     for (VolumePart part : hosts.parts(next.id())) {
@@ -287,8 +287,8 @@ final class StripePlanner {
         .orElse(!(policy instanceof StoragePolicy.Erasure));
   }
 
-  /// Returns the parts that belong to none of the row's members, and are on nodes that are able to
-  /// delete them.
+  /// Returns the parts that belong to none of the volume's members, and are on nodes that are able
+  /// to delete them.
   private List<VolumePart> strays(Volume row) {
     List<VolumePart> members = VolumePart.of(row);
     return hosts.parts(row.id()).stream()

@@ -52,7 +52,8 @@ final class VolumeAllocator implements VolumeLeases {
   @GuardedBy("openingLock")
   private final RandomGenerator random;
 
-  /// A volume that can be leased, because all its members have opened it in this term.
+  /// A volume that can be leased, because all its members have opened it during this leader's Raft
+  /// term.
   ///
   /// @param complaints the number of failed writes that have been reported for it
   private record Offer(Volume row, AtomicInteger complaints) {}
@@ -180,7 +181,8 @@ final class VolumeAllocator implements VolumeLeases {
     });
   }
 
-  /// Commits a volume's row, opens the volume on its members, and makes it available for leases.
+  /// Commits a volume's catalog record, opens the volume on its members, and makes it available for
+  /// leases.
   private Volume offer(Supplier<Volume> change) {
     Volume row = null;
     try {
@@ -227,7 +229,8 @@ final class VolumeAllocator implements VolumeLeases {
     if (!close) {
       return;
     }
-    // Hold the lock, or another writer could reopen the volume before its row marks it as full.
+    // Hold the lock, or another writer could reopen the volume before its catalog record marks it
+    // as full.
     openingLock.lock();
     try {
       if (offers.remove(row.id(), offer) && volumeTable.isCurrent(row)) {

@@ -56,6 +56,8 @@ final class VolumeLifecycle {
   }
 
   /// Returns the members with which a volume can be reopened, or an empty list if it can't be.
+  /// Normally all members must accept writes. A small replicated volume can also be reopened
+  /// without its unavailable members, if every available member accepts writes and has all chunks.
   static List<StorageHost> reopening(VolumeStatus status, StorageHosts hosts) {
     Volume row = status.row();
     List<StorageHost> members =

@@ -38,7 +38,7 @@ record VolumeStatus(Volume row, Optional<CensusResult> count, RedundancyDemand d
             copy -> host.inventory().filter(now -> now.revision() == copy.revision()).isPresent());
   }
 
-  /// Returns the census result for a node's [#copy], unless the node's integrity check (scrub) is
+  /// Returns the census result for a node's copy, unless the node's integrity check (scrub) is
   /// overdue, or damage was found after the census.
   Optional<CensusResult.Copy> verified(StorageHost host) {
     if (host.holding(row).filter(Inventory.Holding::overdue).isPresent()) {
@@ -111,8 +111,8 @@ record VolumeStatus(Volume row, Optional<CensusResult> count, RedundancyDemand d
     return count.filter(known -> known.named() == 0).isPresent();
   }
 
-  /// Returns the policy that the volume should have without changing between replication and
-  /// erasure coding. If it needs such a [#conversion], this returns its current policy.
+  /// Returns the policy that the volume's versions require. If meeting it would need a conversion
+  /// between replication and erasure coding, this returns the volume's current policy instead.
   StoragePolicy demanded(StorageHosts hosts) {
     return conversion(hosts).isPresent() ? row.policy() : wanted(hosts);
   }

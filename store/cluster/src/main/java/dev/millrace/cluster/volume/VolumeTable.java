@@ -49,14 +49,14 @@ final class VolumeTable {
   }
 
   /// One watcher's set of changed volumes. A volume counts as changed when its `VolumeStatus`
-  /// change, its reservation by `claim` ends, a node reports different contents for it, or any
+  /// changes, its reservation by `claim` ends, a node reports different contents for it, or any
   /// node's state changes. Initially, all volumes count as changed.
   final class Changes {
     private final Set<VolumeId> ids = new ConcurrentSkipListSet<>();
     private final AtomicBoolean all = new AtomicBoolean(true);
 
-    /// Returns the volumes that have changed since the last call. Read their facts after calling
-    /// this, not before.
+    /// Returns the volumes that have changed since the last call. Read their statuses after calling
+    /// this, not before, so that no change is missed.
     List<VolumeId> take() {
       List<VolumeId> taken = List.copyOf(ids);
       taken.forEach(ids::remove);
@@ -117,7 +117,7 @@ final class VolumeTable {
     return visit(volumes.keySet());
   }
 
-  /// Returns the facts for these volumes, skipping any that don't exist.
+  /// Returns the statuses of these volumes, skipping any that don't exist.
   List<VolumeStatus> visit(Collection<VolumeId> ids) {
     return lookUp(ids).toList();
   }

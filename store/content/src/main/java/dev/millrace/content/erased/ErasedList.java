@@ -35,8 +35,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
-/// The list of everything that has been erased, as hashes ([ErasureHashes]) with the time of each
-/// erasure. Immutable. See decision 91.
+/// The list of everything that has been erased. Each entry, called a *mark*, is a hash
+/// ([ErasureHashes]) with the time of its erasure. Immutable. See decision 91.
 ///
 /// In the catalog, each mark is a general record whose value is its time in decimal. The serialized
 /// form has this layout, with big-endian numbers:

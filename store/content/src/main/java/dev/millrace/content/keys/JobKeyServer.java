@@ -84,6 +84,8 @@ public final class JobKeyServer implements Registration {
   private final ChunkAudit audit;
   private final Registration served;
 
+  /// Starts serving the key calls.
+  ///
   /// @param catalog the catalog for the current term
   /// @param requirePrimaryBalancer throws unless the given node is the primary balancer in the
   ///   given epoch

@@ -157,8 +157,9 @@ public final class OrphanSweep {
     if (page.isEmpty()) {
       return 0;
     }
-    // The order of these three steps matters. A writer must not appear younger than one of its own
-    // chunks, and a chunk that is committed during these steps must count as known.
+    // The order of these three steps matters. Read the clock before the oldest writer's age, so
+    // that a writer never appears younger than one of its own chunks. Query the catalog last, so
+    // that a chunk that is committed during these steps counts as known.
     long now = clock.nanoTime();
     Optional<Duration> oldest = oldestWriterAge.get();
     Set<ChunkId> known = catalog.query(new CatalogQuery.KnownChunks(page));
